@@ -119,7 +119,12 @@ impl LoadWatch {
     }
 
     /// Runs a client program until it first reads its input, by which time it has loaded its code. It gets no request.
-    pub async fn load_client(&self, cluster: &Cluster, client: &NodeCommand, limit: Duration) -> io::Result<()> {
+    pub async fn load_client(
+        &self,
+        cluster: &Cluster,
+        client: &NodeCommand,
+        limit: Duration,
+    ) -> io::Result<()> {
         let listening = calls::listen(vec![Box::new(self.clone())])?.ok_or(io::ErrorKind::Unsupported)?;
         let (input, mut feed) = io::pipe()?;
         feed.write_all(b" ")?;

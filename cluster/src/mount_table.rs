@@ -46,7 +46,9 @@ impl MountTable {
 
     /// The mount on which this path lies.
     pub(crate) fn holder(&self, path: &Path) -> Option<&Mount> {
-        self.iter().filter(|mount| path.starts_with(&mount.point)).max_by_key(|mount| mount.point.as_os_str().len())
+        self.iter()
+            .filter(|mount| path.starts_with(&mount.point))
+            .max_by_key(|mount| mount.point.as_os_str().len())
     }
 
     /// The mounts strictly below this path.

@@ -143,7 +143,8 @@ pub(crate) fn sockets_of_host() -> &'static [PathBuf] {
     static SOCKETS: LazyLock<Vec<PathBuf>> = LazyLock::new(|| {
         let mut table = Vec::new();
         SOCKET_TABLE.lock().take().map(|mut file| file.read_to_end(&mut table));
-        let path_in = |line: &[u8]| Some(OsStr::from_bytes(&line[memchr::memmem::find(line, b" /")? + 1..]).into());
+        let path_in =
+            |line: &[u8]| Some(OsStr::from_bytes(&line[memchr::memmem::find(line, b" /")? + 1..]).into());
         BTreeSet::from_iter(table.split(|byte| *byte == b'\n').filter_map(path_in)).into_iter().collect()
     });
     &SOCKETS

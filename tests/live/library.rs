@@ -12,7 +12,7 @@ use util::exit::Exit;
 use crate::support::{Place, verdict};
 
 /// Calls its function when the warm-up of a run is over.
-struct AfterWarmUp<'a>(&'a (dyn Fn() + Sync));
+pub(crate) struct AfterWarmUp<'a>(pub(crate) &'a (dyn Fn() + Sync));
 
 impl Reporter for AfterWarmUp<'_> {
     fn event(&self, _: &Plan, event: &RunEvent) {

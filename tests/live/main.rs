@@ -24,6 +24,7 @@ mod first_cluster;
 mod first_steps;
 mod hosts;
 mod hunt;
+mod layers;
 mod lazy;
 mod library;
 mod machine;

@@ -168,7 +168,9 @@ mod tests {
             7 6 8:1 /my\\040runs/data/volume-db-log /db/log rw\n\
             8 6 0:41 /my\\040runs/data/volume-db /db/other rw\n\
             9 5 8:1 /my\\040runs/database /base rw\n";
-        let points = mount_points("/srv/run/data".as_ref(), &MountTable::parse(own), &MountTable::parse(theirs)).unwrap();
+        let points =
+            mount_points("/srv/run/data".as_ref(), &MountTable::parse(own), &MountTable::parse(theirs))
+                .unwrap();
         let found = |path: &str| below_data(&points, path.as_ref()).map(|path| path.display().to_string());
         assert_eq!(found("/db").unwrap(), "volume-db");
         assert_eq!(found("/db/logs").unwrap(), "volume-db/logs");

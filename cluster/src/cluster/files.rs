@@ -42,13 +42,16 @@ impl Files {
         let site = Site::prepare(hosts, &run_dir, &writable).map_err(failed("the hosts of the nodes"))?;
         let ids = Vec::from_iter(hosts.iter().map(|(id, _)| *id));
         let locations = Vec::from_iter(ids.iter().map(|id| options.system.data_location(*id)));
-        let is_covered = matches!(options.medium, Medium::Failing(_)) && locations.contains(&DataLocation::Host);
-        let uncovered = is_covered.then(|| Uncovered::mount(&run_dir)).transpose().map_err(failed("the disks"))?;
+        let is_covered =
+            matches!(options.medium, Medium::Failing(_)) && locations.contains(&DataLocation::Host);
+        let uncovered =
+            is_covered.then(|| Uncovered::mount(&run_dir)).transpose().map_err(failed("the disks"))?;
         let shared_folder = run_dir.join(SHARED);
         if locations.iter().any(|location| *location != DataLocation::DataDirectory) {
             fs::create_dir_all(&shared_folder).map_err(failed("the shared folder"))?;
         }
-        let layers = layers::build(&ids, &run_dir, &writable, &facts).map_err(failed("the layers of the nodes"))?;
+        let layers =
+            layers::build(&ids, &run_dir, &writable, &facts).map_err(failed("the layers of the nodes"))?;
         site.install_names(&layers).map_err(failed("the host names of the nodes"))?;
         let known_hosts = KnownHosts { members, hosts, site: &site };
         let prepare = |(&(id, address), layer): (&(NodeId, IpAddr), &Arc<Layer>)| {

@@ -25,7 +25,9 @@ pub(super) fn writable_paths(facts: &StoreFacts) -> io::Result<Vec<PathBuf>> {
             Some(_) => Ok(found),
             None => Err(io::Error::other("it is the whole host. Name the folders that the nodes change")),
         });
-        found.map_err(|error| io::Error::new(error.kind(), format!("{}: {error}", path_alias::of_user(path).display())))
+        found.map_err(|error| {
+            io::Error::new(error.kind(), format!("{}: {error}", path_alias::of_user(path).display()))
+        })
     };
     facts.writable.iter().map(resolved).collect()
 }

@@ -102,7 +102,8 @@ impl NodeHost {
     }
 
     fn data_directory(&self) -> DataDirectory<'_> {
-        self.own_disk().map_or(DataDirectory::Host(self.data_dir(), Some(self.machine.layer())), DataDirectory::Disk)
+        self.own_disk()
+            .map_or(DataDirectory::Host(self.data_dir(), Some(self.machine.layer())), DataDirectory::Disk)
     }
 
     fn excuse(&self) -> Excuse {

@@ -245,7 +245,8 @@ impl DataDirectory<'_> {
         for pattern in patterns {
             match self {
                 Self::Host(root, layer) => {
-                    for path in matching(root.to_owned(), pattern, |directory| host_entries(directory, layer)) {
+                    for path in matching(root.to_owned(), pattern, |directory| host_entries(directory, layer))
+                    {
                         if let Some(found) = fs::metadata(&path).ok().filter(fs::Metadata::is_file) {
                             files.insert(found.ino(), path);
                         }
@@ -285,10 +286,11 @@ fn matching<T>(root: T, pattern: &str, entries: impl Fn(&T) -> Vec<(OsString, T)
 }
 
 fn host_entries(directory: &Path, layer: Option<&Layer>) -> Vec<(OsString, PathBuf)> {
-    let located = |entry: fs::DirEntry| match layer.filter(|_| entry.file_type().is_ok_and(|kind| kind.is_symlink())) {
-        Some(layer) => Some((entry.file_name(), layer.locate(&entry.path())?)),
-        None => Some((entry.file_name(), entry.path())),
-    };
+    let located =
+        |entry: fs::DirEntry| match layer.filter(|_| entry.file_type().is_ok_and(|kind| kind.is_symlink())) {
+            Some(layer) => Some((entry.file_name(), layer.locate(&entry.path())?)),
+            None => Some((entry.file_name(), entry.path())),
+        };
     fs::read_dir(directory).into_iter().flatten().flatten().filter_map(located).collect()
 }
 

@@ -376,7 +376,8 @@ impl Cluster {
             .map_err(failed("the nodes' hosts and their network"))?;
         let all = hosts.members();
         let members = all[..usize::from(options.nodes).min(all.len())].to_vec();
-        let Files { nodes, clients_layer, shared_folder, uncovered } = Files::prepare(options, &members, &all)?;
+        let Files { nodes, clients_layer, shared_folder, uncovered } =
+            Files::prepare(options, &members, &all)?;
         let machines = all
             .iter()
             .zip(nodes.iter())

@@ -205,7 +205,9 @@ impl Cluster {
         let said = self.last_output(node);
         const READ_ONLY: &str = "a node cannot write to a folder that has no layer, or to a file of another user or group. Use \
                                  `{data}`, or list the path under `writable`. `raftcheck doctor` names the folders without a layer";
-        let is_refused = ["read-only file system", "value too large for defined data type"].iter().any(|error| said.to_lowercase().contains(error));
+        let is_refused = ["read-only file system", "value too large for defined data type"]
+            .iter()
+            .any(|error| said.to_lowercase().contains(error));
         let general = if is_refused { Some(READ_ONLY) } else { status.success().then_some(FOREGROUND) };
         match self.system.cure_for_exit(&said).or_else(|| general.map(str::to_owned)) {
             Some(hint) => format!("{said}  to fix it: {hint}\n"),

@@ -110,7 +110,8 @@ impl Layer {
         let tree = Tree::mount(skeleton, directory)?;
         options.images.iter().try_for_each(|image| tree.show_read_only(image))?;
         let real = Vec::from_iter(options.writable.iter().chain(own));
-        let is_outermost = |path: &&&PathBuf| !real.iter().any(|outer| path.starts_with(outer) && outer != *path);
+        let is_outermost =
+            |path: &&&PathBuf| !real.iter().any(|outer| path.starts_with(outer) && outer != *path);
         real.iter().filter(is_outermost).try_for_each(|path| tree.show_writable(path))?;
         let nodes = options.run_dir.join("nodes");
         let all_nodes = Mutex::new(Some((open_directory(&nodes)?, nodes)));
@@ -151,7 +152,8 @@ impl Layer {
     /// The path by which the harness reaches what the node finds at `path`, which may be an earlier result. Links are followed in the layer.
     pub(crate) fn locate(&self, path: &Path) -> Option<PathBuf> {
         let root = path_of(self.root());
-        let how = OpenHow::new().flags(OFlag::O_PATH | OFlag::O_CLOEXEC).resolve(ResolveFlag::RESOLVE_IN_ROOT);
+        let how =
+            OpenHow::new().flags(OFlag::O_PATH | OFlag::O_CLOEXEC).resolve(ResolveFlag::RESOLVE_IN_ROOT);
         let found = openat2(self.root(), path.strip_prefix(&root).unwrap_or(path), how).ok()?;
         Some(below(&root, &path_of(&found).read_link().ok()?))
     }
@@ -166,8 +168,10 @@ impl Layer {
     pub(crate) fn refresh(&self) -> io::Result<()> {
         self.run(|| {
             // Any other file system that has come to cover the path must not be remounted.
-            let is_on_top = |overlay: &&Overlay| overlay.path.metadata().is_ok_and(|top| top.dev() == overlay.device);
-            let remount = |overlay: &Overlay| Ok(mount(NONE, &overlay.path, NONE, MsFlags::MS_REMOUNT, NONE)?);
+            let is_on_top =
+                |overlay: &&Overlay| overlay.path.metadata().is_ok_and(|top| top.dev() == overlay.device);
+            let remount =
+                |overlay: &Overlay| Ok(mount(NONE, &overlay.path, NONE, MsFlags::MS_REMOUNT, NONE)?);
             self.overlays.iter().filter(is_on_top).try_for_each(remount)
         })
     }
@@ -181,8 +185,10 @@ impl Drop for Layer {
 }
 
 fn build_skeleton(options: &LayerOptions<'_>, own: &[Vec<PathBuf>], scratch: &Path) -> io::Result<Skeleton> {
-    let resolved = |paths: Vec<PathBuf>| Vec::from_iter(paths.iter().filter_map(|path| path.canonicalize().ok()));
-    let projects = resolved(crate::path_alias::store_folders().into_iter().chain(std::env::current_dir()).collect());
+    let resolved =
+        |paths: Vec<PathBuf>| Vec::from_iter(paths.iter().filter_map(|path| path.canonicalize().ok()));
+    let projects =
+        resolved(crate::path_alias::store_folders().into_iter().chain(std::env::current_dir()).collect());
     let mut needed = ["/tmp", "/var/tmp", "/run", "/etc"].map(PathBuf::from).to_vec();
     needed.extend([options.run_dir.to_owned(), std::env::temp_dir()]);
     needed.extend(std::env::home_dir().into_iter().chain(std::env::current_exe()).chain(projects.clone()));

@@ -41,7 +41,8 @@ impl<'a> Tree<'a> {
         // The options of an overlay could not hold a path with a comma or a colon.
         chdir(directory)?;
         let read_only = skeleton.read_only.clone();
-        let mut tree = Self { skeleton, directory: directory.to_owned(), root, overlays: Vec::new(), read_only };
+        let mut tree =
+            Self { skeleton, directory: directory.to_owned(), root, overlays: Vec::new(), read_only };
         if let Err(error) = tree.overlay("/".as_ref(), None) {
             bind(&skeleton.root, &tree.root)?;
             make_read_only(&tree.root)?;
@@ -80,7 +81,8 @@ impl<'a> Tree<'a> {
         for inner in self.skeleton.mounts.below(path).filter(|mount| !mount.is_trigger) {
             match make_read_only(&below(&self.root, &inner.point)) {
                 // Another mount covers this one, or the node cannot reach it either.
-                Ok(()) | Err(Errno::EINVAL | Errno::ENOENT | Errno::ENOTDIR | Errno::EACCES | Errno::ENOTCONN) => {}
+                Ok(())
+                | Err(Errno::EINVAL | Errno::ENOENT | Errno::ENOTDIR | Errno::EACCES | Errno::ENOTCONN) => {}
                 Err(error) => return Err(failed(&inner.point, error)),
             }
         }
@@ -100,9 +102,11 @@ impl<'a> Tree<'a> {
         [&upper, &work].into_iter().try_for_each(fs::create_dir)?;
         let middle = open_directory(self.skeleton.place(path))?;
         copy_attributes(&middle.metadata()?, upper.as_ref())?;
-        let lower = Vec::from_iter([&middle].into_iter().chain(host).map(|file| path_of(file).display().to_string()));
+        let lower =
+            Vec::from_iter([&middle].into_iter().chain(host).map(|file| path_of(file).display().to_string()));
         // Without `xino`, a file keeps the inode number that it has on the host.
-        let options = format!("lowerdir={},upperdir={upper},workdir={work},userxattr,xino=off", lower.join(":"));
+        let options =
+            format!("lowerdir={},upperdir={upper},workdir={work},userxattr,xino=off", lower.join(":"));
         let place = below(&self.root, path);
         mount(Some("overlay"), &place, Some("overlay"), MsFlags::empty(), Some(options.as_str()))?;
         let upper = Path::new(self.directory.file_name().unwrap_or_default()).join(upper);
@@ -128,11 +132,14 @@ impl<'a> Tree<'a> {
     /// Of the kernel's settings, a node may change only those of its own network.
     fn mount_kernel_files(&self) -> io::Result<()> {
         self.show_writable("/proc".as_ref())?;
-        ["/sys", "/proc/sys", "/proc/sysrq-trigger"].iter().try_for_each(|path| self.show_read_only(path.as_ref()))?;
+        ["/sys", "/proc/sys", "/proc/sysrq-trigger"]
+            .iter()
+            .try_for_each(|path| self.show_read_only(path.as_ref()))?;
         self.show_writable("/proc/sys/net".as_ref())?;
         let options = Some("newinstance,ptmxmode=0666,mode=0620");
         // Some kernels have no terminals, and few stores need one.
-        let _ = mount(Some("devpts"), &self.root.join("dev/pts"), Some("devpts"), MsFlags::MS_NOSUID, options);
+        let _ =
+            mount(Some("devpts"), &self.root.join("dev/pts"), Some("devpts"), MsFlags::MS_NOSUID, options);
         Ok(())
     }
 }

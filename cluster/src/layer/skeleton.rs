@@ -21,7 +21,8 @@ use super::{ReadOnlyFolder, below};
 use crate::mount_table::MountTable;
 
 /// The entries of `/dev` that a node has. Disks and terminals of the host are not among them.
-const DEVICES: [&str; 10] = ["null", "zero", "full", "random", "urandom", "tty", "fuse", "kvm", "net/tun", "shm"];
+const DEVICES: [&str; 10] =
+    ["null", "zero", "full", "random", "urandom", "tty", "fuse", "kvm", "net/tun", "shm"];
 const DEVICE_LINKS: [(&str, &str); 5] = [
     ("fd", "/proc/self/fd"),
     ("stdin", "/proc/self/fd/0"),
@@ -168,7 +169,10 @@ impl Skeleton {
         }
         let mut copy = File::create(self.place(path))?;
         let is_small = found.len() <= FILE_BYTES_MAX && self.copied_bytes + found.len() <= COPIED_BYTES_MAX;
-        if is_device || !is_small || File::open(path).and_then(|mut file| io::copy(&mut file, &mut copy)).is_err() {
+        if is_device
+            || !is_small
+            || File::open(path).and_then(|mut file| io::copy(&mut file, &mut copy)).is_err()
+        {
             self.files.push(path.to_owned());
             return Ok(());
         }

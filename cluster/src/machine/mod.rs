@@ -48,7 +48,11 @@ pub(crate) struct Site {
 
 impl Site {
     /// `writable` has the paths of the host that the nodes may really change.
-    pub(crate) fn prepare(hosts: &[(NodeId, IpAddr)], run_dir: &Path, writable: &[PathBuf]) -> io::Result<Arc<Self>> {
+    pub(crate) fn prepare(
+        hosts: &[(NodeId, IpAddr)],
+        run_dir: &Path,
+        writable: &[PathBuf],
+    ) -> io::Result<Arc<Self>> {
         if !crate::path_alias::is_in_sandbox() {
             return Err(io::Error::other(
                 "a cluster runs only inside a sandbox: call `sandbox::enter` first",
@@ -66,7 +70,9 @@ impl Site {
     pub(crate) fn install_names(&self, layers: &[Arc<Layer>]) -> io::Result<()> {
         let install = || self.table.install_for_all(&self.staging);
         if !install()? {
-            tracing::warn!("the names of the nodes do not resolve, because this host has no /etc/hosts: create it");
+            tracing::warn!(
+                "the names of the nodes do not resolve, because this host has no /etc/hosts: create it"
+            );
         }
         layers.iter().try_for_each(|layer| layer.run(install).map(drop))
     }

@@ -273,7 +273,9 @@ impl WrittenFiles {
         let mut state = self.locked();
         state.refresh(true);
         let changed = state.files.iter().filter(|(_, file)| file.has_content && file.used.is_changed);
-        let in_layer = BTreeSet::from_iter(state.layer.iter().flat_map(|layer| layer.changes()).map(|change| change.path));
+        let in_layer = BTreeSet::from_iter(
+            state.layer.iter().flat_map(|layer| layer.changes()).map(|change| change.path),
+        );
         changed
             .filter(|(path, file)| !(in_layer.contains(*path) || file.is_beside && state.has_changed_data))
             .map(|(path, _)| path.clone())

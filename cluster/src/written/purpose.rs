@@ -26,7 +26,8 @@ pub(super) fn is_named_like_data(path: &Path) -> bool {
 
 /// Whether this is a pid file, or a file that the runtime of a language writes for itself.
 pub(crate) fn is_byproduct(path: &Path) -> bool {
-    let is_of_runtime = |part: &OsStr| part == "__pycache__" || part.as_encoded_bytes().starts_with(b"hsperfdata_");
+    let is_of_runtime =
+        |part: &OsStr| part == "__pycache__" || part.as_encoded_bytes().starts_with(b"hsperfdata_");
     path.extension().is_some_and(|ending| ending == "pid") || path.iter().rev().take(2).any(is_of_runtime)
 }
 

@@ -114,7 +114,11 @@ impl WriteWatch {
         let shared = self.view.directory().ancestors().nth(3).map(|run| run.join(SHARED));
         let is_shared = path.parent() == shared.as_deref() && !is_named_like_data(path);
         let used = FileUse { purpose, is_volatile, is_shared, ..FileUse::default() };
-        Some(WrittenFile { is_beside: beside.is_some(), writer: program_of(call.thread), ..WrittenFile::new(used, root) })
+        Some(WrittenFile {
+            is_beside: beside.is_some(),
+            writer: program_of(call.thread),
+            ..WrittenFile::new(used, root)
+        })
     }
 }
 

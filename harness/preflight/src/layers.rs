@@ -5,7 +5,7 @@ use cluster::cluster::{Cluster, LayerChange};
 
 use super::report::say;
 
-const PATHS_SHOWN: usize = 6;
+const PATHS_SHOWN: usize = 10;
 
 /// Lists the changes that are thrown away. Call this after the nodes have stopped, because coverage profiles are written at the exit.
 pub(super) fn list_changes(cluster: &Cluster) {
@@ -17,9 +17,13 @@ pub(super) fn list_changes(cluster: &Cluster) {
 }
 
 /// A note for a trial that has failed, and whose nodes may have meant to share files. `None` if no such file was written.
-pub(super) fn unshared_files(cluster: &Cluster) -> Option<String> {
+/// The files that the `errors` mention come first.
+pub(super) fn unshared_files(cluster: &Cluster, errors: &str) -> Option<String> {
     let mut changes = cluster.layer_changes();
     changes.retain(|change| !change.is_removed);
+    changes.sort_by_key(|change| {
+        !errors.contains(&*change.path.file_name().unwrap_or_default().to_string_lossy())
+    });
     let has_others = cluster.members().len() > 1 || cluster.system().client_command().is_some();
     (has_others && !changes.is_empty()).then(|| {
         format!(
@@ -34,12 +38,17 @@ pub(super) fn unshared_files(cluster: &Cluster) -> Option<String> {
 fn lines(changes: &[LayerChange]) -> Vec<String> {
     let is_beside = |one: &LayerChange, other: &LayerChange| {
         changes.len() > PATHS_SHOWN
-            && (one.path.parent(), &one.changed_by, one.is_removed) == (other.path.parent(), &other.changed_by, other.is_removed)
+            && (one.path.parent(), &one.changed_by, one.is_removed)
+                == (other.path.parent(), &other.changed_by, other.is_removed)
     };
     let line = |group: &[LayerChange]| {
         let LayerChange { path, changed_by, is_removed } = &group[0];
         let verb = if *is_removed { "removed" } else { "wrote" };
-        let others = if group.len() > 1 { format!(", and {} more in that folder", group.len() - 1) } else { String::new() };
+        let others = if group.len() > 1 {
+            format!(", and {} more in that folder", group.len() - 1)
+        } else {
+            String::new()
+        };
         format!("{} {verb} {}{others}", changed_by.join(" "), visible(&path.to_string_lossy()))
     };
     let mut lines = Vec::from_iter(changes.chunk_by(is_beside).map(line));

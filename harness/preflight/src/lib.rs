@@ -123,8 +123,11 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     let (cluster, _exits) = built.map_err(|error| error.to_string())?;
     cluster.watch_writes();
     if let Err(error) = cluster.launch(options.ready_timeout, None, Some(&waiting)).await {
-        let note = layers::unshared_files(&cluster).map(|note| format!("\n\nnote: {note}")).unwrap_or_default();
-        return Err(error.to_string().trim_end().to_owned() + &note);
+        let error = error.to_string();
+        let note = layers::unshared_files(&cluster, &error)
+            .map(|note| format!("\n\nnote: {note}"))
+            .unwrap_or_default();
+        return Err(error.trim_end().to_owned() + &note);
     }
     let who = if system_use.nodes == 1 {
         "the node answers".to_owned()
@@ -138,7 +141,8 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     mistakes.extend(trial.logs(&mut reporter));
     let unreachable_data = trial.data_places();
     trial.cluster.stop_all(Duration::from_millis(500)).await;
-    let unshared_files = layers::unshared_files(&trial.cluster).filter(|_| !mistakes.is_empty());
+    let unshared_files =
+        layers::unshared_files(&trial.cluster, &mistakes.concat()).filter(|_| !mistakes.is_empty());
     if unshared_files.is_none() {
         layers::list_changes(&trial.cluster);
     }

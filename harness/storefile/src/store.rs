@@ -147,7 +147,10 @@ pub(crate) fn read(
     store.not_data =
         NOT_DATA.take(&mut fields).map(|entry| storage::not_data(&entry.value, out)).unwrap_or_default();
     let on_host = chosen.and(["folder"]);
-    store.writable = WRITABLE.take(&mut fields).map(|entry| storage::writable(&entry.value, &on_host, out)).unwrap_or_default();
+    store.writable = WRITABLE
+        .take(&mut fields)
+        .map(|entry| storage::writable(&entry.value, &on_host, out))
+        .unwrap_or_default();
     [store.version, store.build] = [VERSION, BUILD].map(|key| key.read(&mut fields, &on_host, out));
     let (client, shared) = match store.maelstrom {
         Some(exercise) => (Some(exercise.client()), calls::Shared::default()),

@@ -8,6 +8,7 @@ use cluster::layer::ReadOnlyFolder;
 use super::Diagnosis;
 
 pub(super) const LAYERS: &str = "a layer for each node (overlayfs)";
+const FOLDERS_SHOWN: usize = 12;
 
 /// A read-only folder is a problem only if stores are likely to write to it.
 pub(super) fn diagnosis(read_only: &[ReadOnlyFolder]) -> Diagnosis {
@@ -20,8 +21,13 @@ pub(super) fn diagnosis(read_only: &[ReadOnlyFolder]) -> Diagnosis {
     reasons.sort();
     reasons.dedup();
     let line = |reason: &String| {
-        let folders = read_only.iter().filter(|folder| folder.reason == *reason);
-        let paths = Vec::from_iter(folders.map(|folder| folder.path.to_string_lossy()));
+        let mut folders = Vec::from_iter(read_only.iter().filter(|folder| folder.reason == *reason));
+        folders.sort_by_key(|folder| (!is_usual(folder), folder.path.components().count()));
+        let mut paths =
+            Vec::from_iter(folders.iter().take(FOLDERS_SHOWN).map(|folder| folder.path.to_string_lossy()));
+        if folders.len() > FOLDERS_SHOWN {
+            paths.push(format!("and {} more", folders.len() - FOLDERS_SHOWN).into());
+        }
         format!("\nread-only, because {reason}: {}", visible(&paths.join(" ")))
     };
     let list: String = reasons.into_iter().map(line).collect();

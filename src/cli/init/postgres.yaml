@@ -28,7 +28,6 @@ files:
     hba_file = '{data}/hba.conf'
     ident_file = '{data}/db/pg_ident.conf'
     listen_addresses = '{address}'
-    unix_socket_directories = ''
     deadlock_timeout = 10ms
 start:
   first: >-

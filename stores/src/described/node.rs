@@ -307,7 +307,11 @@ impl System for Described {
             isolation: filled(&self.description.isolation),
             sql: self.sql_facts(),
             writable: self.writable_paths(),
-            images: self.description.parts().filter_map(|part| Some(part.image.as_ref()?.unpacked.clone())).collect(),
+            images: self
+                .description
+                .parts()
+                .filter_map(|part| Some(part.image.as_ref()?.unpacked.clone()))
+                .collect(),
             ..self.description.facts(&self.capabilities)
         }
     }

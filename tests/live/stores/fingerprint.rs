@@ -109,6 +109,7 @@ fn a_run_in_another_checkout_has_the_same_fingerprint() {
     let (place, other) = (checkout(), checkout());
     for name in [
         "src/kv/debug.log",
+        "src/kv/__pycache__/__init__.cpython-30.pyc",
         "src/kv/test_log.py",
         "src/test_kv.py",
         "ci/report.py",
@@ -122,7 +123,6 @@ fn a_run_in_another_checkout_has_the_same_fingerprint() {
     let environment = support::json(&other.only_run().join("env.json"));
     let of_run = environment["fingerprint"].as_str().unwrap();
     assert_eq!(StoreMatch::of(of_run, &fingerprint(&place)), StoreMatch::Same, "{of_run}");
-    assert!(other.path().join("src/kv/__pycache__").exists());
     assert_eq!(fingerprint(&other), of_run);
 }
 
@@ -143,7 +143,6 @@ fn a_store_that_does_not_start_matches_no_other() {
     let place = checkout();
     let before = fingerprint(&place);
     place.write("src/kv/__init__.py", "raise SystemExit(1)\n");
-    fs::remove_file(place.path().join("ci/started-as")).unwrap();
     assert_eq!(StoreMatch::of(&before, &fingerprint(&place)), StoreMatch::Unknown);
 }
 

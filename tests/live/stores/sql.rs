@@ -129,6 +129,17 @@ fn mariadb_with_tls_and_a_password_rolls_back_after_the_error_of_a_statement() {
 }
 
 #[test]
+fn three_nodes_of_postgres_start_with_the_default_socket_folder() {
+    if lacks_program("pg_lsclusters", "the socket folder of PostgreSQL") {
+        return;
+    }
+    let suite = format!(
+        "version: 1\nname: s\nsystem: {{ use: ./db.yaml, nodes: 3 }}\n{LONG_TIMEOUTS}steps: [put: {{ at: n1, key: k, value: 1, expect: ok }}]"
+    );
+    place("--like postgres", &[("unix_socket_directories = ''", "")]).run(&suite, &[]).exits(0);
+}
+
+#[test]
 fn the_first_file_for_postgres_works_as_it_stands() {
     if lacks_program("pg_lsclusters", "the first file for PostgreSQL") {
         return;
