@@ -60,7 +60,7 @@ struct State {
 #[derive(Debug)]
 struct WrittenFile {
     used: FileUse,
-    /// The root directory of the last process that opened the file.
+    /// The root directory of the layer. For a volatile file, that of the last process that opened it.
     root: Arc<File>,
     /// Whether the file lies in the directory of the node.
     is_beside: bool,

@@ -53,8 +53,11 @@ impl WriteWatch {
     }
 
     fn note_outside(&mut self, call: &AccessCall, path: PathBuf) -> Option<()> {
-        let root = self.root_of(call.thread)?;
+        let is_volatile = self.view.beside(&path).is_none() && (path.starts_with(SHARED_MEMORY) || self.view.is_in_container(call.thread));
+        // The mounts below the root of a process go with a reboot. Those of the layer stay.
+        let root = if is_volatile { self.root_of(call.thread)? } else { Arc::clone(self.files.locked().layer.as_ref()?.root()) };
         let new = if call.access.may_store() { self.new_file(call, &path, &root) } else { None };
+        let new = new.map(|new| WrittenFile { used: FileUse { is_volatile, ..new.used }, ..new });
         let mut state = self.files.locked();
         let serving_since = state.serving_since;
         let is_serving = serving_since.is_some();
@@ -109,11 +112,9 @@ impl WriteWatch {
             _ if is_segment => Purpose::Cache,
             purpose => purpose,
         };
-        let is_volatile =
-            beside.is_none() && (path.starts_with(SHARED_MEMORY) || self.view.is_in_container(call.thread));
         let shared = self.view.directory().ancestors().nth(3).map(|run| run.join(SHARED));
         let is_shared = path.parent() == shared.as_deref() && !is_named_like_data(path);
-        let used = FileUse { purpose, is_volatile, is_shared, ..FileUse::default() };
+        let used = FileUse { purpose, is_shared, ..FileUse::default() };
         Some(WrittenFile {
             is_beside: beside.is_some(),
             writer: program_of(call.thread),

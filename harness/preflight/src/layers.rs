@@ -11,7 +11,7 @@ const PATHS_SHOWN: usize = 10;
 pub(super) fn list_changes(cluster: &Cluster) {
     let changes = cluster.layer_changes();
     if !changes.is_empty() {
-        let advice = "the host does not get these changes. To keep one, list its folder under `writable`";
+        let advice = "disk faults do not reach these changes, and they are thrown away. To keep one, list its folder under `writable`";
         say("layer", &format!("{}\n{advice}", lines(&changes).join("\n")));
     }
 }

@@ -172,13 +172,12 @@ fn log(place: &Place, host: &str) -> String {
 /// Writes the files of the store, and returns the keys of `system` that name them.
 fn store(place: &Place, interpreter: &str) -> String {
     let script = place.write("witness.py", include_str!("witness.py"));
-    let shared = place.path().join("registers");
-    fs::create_dir(&shared).unwrap();
     let other = place.write("other-build", format!("#!/bin/sh\nUPGRADED=1 exec {PYTHON} \"$@\"\n"));
     fs::set_permissions(&other, fs::Permissions::from_mode(0o755)).unwrap();
     let description = format!(
         "name: witness
 user: ordinary
+writable: registers
 lists: {{ peer: {{ of: first, each: \"{{name}}\" }} }}
 start: >-
   {interpreter} -S {} {{address}} {{data}} {} {{peer}}
@@ -189,7 +188,7 @@ client:
   write: {{ put: \"/{{key}}\", body: \"{{value}}\" }}
 ",
         script.display(),
-        shared.display()
+        place.path().join("registers").display()
     );
     format!(
         "use: {}, programs: {{ other: {} }}",
