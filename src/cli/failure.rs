@@ -7,6 +7,7 @@ use std::io;
 use report::{Style, terminal};
 use suite::{Colour, Problems};
 use util::exit::{Exit, Failure};
+use util::printable;
 
 use crate::interrupt;
 
@@ -36,5 +37,6 @@ pub(super) fn unless_interrupted(failure: Failure) -> Failure {
 /// Prints the mistakes or warnings of a file, with their source lines.
 pub(super) fn print_problems(problems: &Problems) {
     let colour = if Style::of(&io::stderr()) == Style::Ansi { Colour::Ansi } else { Colour::Plain };
-    terminal::note(&problems.render(colour));
+    let rendered = problems.render(colour);
+    terminal::note(&if colour == Colour::Ansi { printable::with_own_colours(&rendered) } else { rendered });
 }

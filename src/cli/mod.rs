@@ -230,9 +230,8 @@ pub fn main() -> Exit {
         Err(error) => {
             let message = error.render();
             let is_coloured = Style::of(&std::io::stderr()) == Style::Ansi;
-            terminal::note(
-                if is_coloured { message.ansi().to_string() } else { message.to_string() }.trim_end(),
-            );
+            let coloured = || util::printable::with_own_colours(&message.ansi().to_string());
+            terminal::note(if is_coloured { coloured() } else { message.to_string() }.trim_end());
             Exit::Usage
         }
     };
@@ -316,7 +315,7 @@ fn log() {
 /// Exits a process that stands in for a node: with its exit code, or as a shell does that cannot run a command.
 fn end_node(code: std::io::Result<i32>) -> ! {
     std::process::exit(code.unwrap_or_else(|error| {
-        eprintln!("error: {error}");
+        terminal::note(&format!("error: {error}"));
         127
     }))
 }

@@ -2,6 +2,8 @@
 
 use std::io::IsTerminal;
 
+use util::printable::colour;
+
 /// Whether and how to colour.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Style {
@@ -45,7 +47,7 @@ impl Style {
 
     fn paint(self, code: &str, text: &str) -> String {
         match self {
-            Style::Ansi => format!("\x1b[{code}m{text}\x1b[0m"),
+            Style::Ansi => format!("{}{text}{}", colour(code), colour("0")),
             Style::Plain => text.to_owned(),
         }
     }

@@ -67,7 +67,10 @@ impl Drop for Guarded {
 /// The guard itself. It ends with the exit code of the command.
 pub fn main(words: &[String]) -> ! {
     let code = guard(words).unwrap_or_else(|error| {
-        eprintln!("{} cannot be run: {error}", words.first().map_or("", String::as_str));
+        util::stderr::print(&format!(
+            "{} cannot be run: {error}\n",
+            words.first().map_or("", String::as_str)
+        ));
         if error.kind() == io::ErrorKind::NotFound { NOT_FOUND } else { NOT_FOUND - 1 }
     });
     let begun = Instant::now();

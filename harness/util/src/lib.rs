@@ -6,6 +6,8 @@ pub mod allocator;
 pub mod exit;
 pub mod files;
 pub mod job_log;
+pub mod printable;
 pub mod shell;
+pub mod stderr;
 pub mod stdout;
 pub mod suggest;

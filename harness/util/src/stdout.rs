@@ -10,14 +10,14 @@ use parking_lot::Mutex;
 /// The first write that failed.
 static LOST: Mutex<Option<io::Error>> = Mutex::new(None);
 
-/// Prints in one piece. The text may quote a store, so nothing in it acts as a command of a CI server.
+/// Prints in one piece. The text may quote a store, so nothing in it acts on a terminal or as a command of a CI server.
 pub fn print(text: &str) {
     print_workflow_commands(&crate::job_log::escape(text));
 }
 
-/// Prints commands for a CI server, such as annotations, as they are.
+/// Prints commands for a CI server, such as annotations.
 pub fn print_workflow_commands(text: &str) {
-    note(io::stdout().lock().write_all(text.as_bytes()));
+    note(io::stdout().lock().write_all(crate::printable::for_stream(text).as_bytes()));
 }
 
 /// Remembers a failed write to standard output.

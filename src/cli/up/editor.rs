@@ -61,7 +61,7 @@ impl Editor {
                 })?;
                 if !text.is_empty() {
                     show("");
-                    eprint!("{text}");
+                    terminal::note_unwrapped(&text);
                     show(&self.shown(prompt));
                 }
                 continue;

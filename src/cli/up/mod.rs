@@ -241,9 +241,8 @@ fn keep(judged: &Judged, args: &Args) -> Result<(), Failure> {
         return Ok(());
     };
     let saved = std::fs::read_to_string(&recorded).and_then(|text| prompt::save(&text, file));
-    eprint!(
-        "{}",
-        saved.map_err(|error| Failure::harness(format!("the session was not saved: {error}")))?.trim_start()
+    terminal::note_unwrapped(
+        saved.map_err(|error| Failure::harness(format!("the session was not saved: {error}")))?.trim_start(),
     );
     Ok(())
 }

@@ -62,7 +62,9 @@ impl<'a> Prompt<'a> {
     pub(super) fn converse(&mut self) -> Line {
         if io::stdin().is_terminal() {
             self.take("status");
-            eprintln!("Try `put x 1`, `isolate leader`, `get x`, `heal`, `help` and `quit`. Tab completes.");
+            terminal::note_unwrapped(
+                "Try `put x 1`, `isolate leader`, `get x`, `heal`, `help` and `quit`. Tab completes.\n",
+            );
         }
         let mut editor = Editor::new(self.roles.known.keys().cloned().collect());
         let mut outcome = Line::Done;
@@ -79,7 +81,7 @@ impl<'a> Prompt<'a> {
     pub(super) fn watch(&mut self) {
         self.take("status");
         while let Some(news) = self.roles.news() {
-            eprint!("{news}");
+            terminal::note_unwrapped(&news);
             std::thread::sleep(TICK);
         }
     }
@@ -104,7 +106,7 @@ impl<'a> Prompt<'a> {
         };
         match &answer {
             Ok(text) if self.has_stdout => terminal::print(text),
-            Ok(text) => eprint!("{}", util::job_log::escape(text)),
+            Ok(text) => terminal::note_unwrapped(text),
             Err(why) => terminal::note(&format!("error: {}", indented(why).trim())),
         }
         if answer.is_ok() { Line::Done } else { Line::Failed }
@@ -115,9 +117,9 @@ impl<'a> Prompt<'a> {
         let mut ticks = 0;
         let mut meanwhile = || {
             ticks += 1;
-            eprint!("{}", roles.news().unwrap_or_default());
+            terminal::note_unwrapped(&roles.news().unwrap_or_default());
             if ticks == 15 && io::stderr().is_terminal() {
-                eprintln!("  waiting ...");
+                terminal::note("  waiting ...");
             }
         };
         self.connection.ask_and(request, &mut meanwhile).map_err(|why| why.to_string())

@@ -1,6 +1,6 @@
 //! The operations of a scenario: how they begin, who sends them again, and when their steps go on.
 
-use checker::history::{Op, Outcome, ProcessId, Reply, Value as Datum};
+use checker::history::{Op, Outcome, ProcessId, Reply, Value as Datum, visible};
 use rundir::{Nanos, StepStatus};
 use script::eval::{EvalContext, ExprValue, stored};
 use script::expr::Text;
@@ -269,8 +269,8 @@ fn in_words(outcome: &Outcome) -> String {
         Outcome::Ok(Reply::Value(value)) => format!("ok: {}", in_short(value)),
         Outcome::Ok(Reply::Mismatch(Some(value))) => format!("ok: found {} instead", in_short(value)),
         Outcome::Ok(Reply::Mismatch(None)) => "ok: found another value".to_owned(),
-        Outcome::Failed(why) => format!("failed: {why}"),
-        Outcome::Unknown(why) => format!("unknown: {why}"),
+        Outcome::Failed(why) => format!("failed: {}", visible(why)),
+        Outcome::Unknown(why) => format!("unknown: {}", visible(why)),
     }
 }
 

@@ -5,7 +5,7 @@
 mod status;
 mod wrap;
 
-use std::io::{self, Write as _};
+use std::io;
 use std::os::fd::{AsFd, AsRawFd};
 
 pub use status::{Busy, busy, quiet};
@@ -25,18 +25,21 @@ pub fn print(text: &str) {
 
 /// Prints a line to standard error, wrapped if that is a terminal. Use it instead of `eprintln!`.
 pub fn note(line: &str) {
-    let text = fit_to(&io::stderr(), line) + "\n";
-    // There is no other place to report a failure.
-    let _ = StandardError.write_all(text.as_bytes());
+    note_unwrapped(&(fit_to(&io::stderr(), line) + "\n"));
 }
 
-/// Standard error, for text that must not be wrapped. Each write takes the status line away first, and escapes workflow commands.
+/// Prints a text to standard error, below which the status line comes back. Use it instead of `eprint!`.
+pub fn note_unwrapped(text: &str) {
+    status::without_line(|| util::stderr::print(text));
+}
+
+/// [`note_unwrapped`] for a library that needs a writer.
 pub struct StandardError;
 
 impl io::Write for StandardError {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let text = util::job_log::escape(&String::from_utf8_lossy(bytes));
-        status::without_line(|| io::stderr().write_all(text.as_bytes())).map(|()| bytes.len())
+        note_unwrapped(&String::from_utf8_lossy(bytes));
+        Ok(bytes.len())
     }
 
     fn flush(&mut self) -> io::Result<()> {
@@ -50,7 +53,8 @@ pub fn fit(text: &str) -> String {
 }
 
 fn fit_to(stream: &impl AsFd, text: &str) -> String {
-    width(stream).map_or_else(|| text.to_owned(), |width| wrap(text, width))
+    // Escapes take room, so they come before the wrapping.
+    width(stream).map_or_else(|| text.to_owned(), |width| wrap(&util::printable::escape(text), width))
 }
 
 /// The columns of a terminal; `None` for any other stream.

@@ -8,6 +8,7 @@ use std::sync::{LazyLock, Once};
 use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, MutexGuard};
+use util::printable::escape;
 
 use super::{columns, shorten, width};
 
@@ -129,9 +130,9 @@ impl Status {
         match &phase.text {
             Text::Timed(what) => {
                 let seconds = format!("  {} s", phase.begun.elapsed().as_secs());
-                Some(shorten(what, room.saturating_sub(columns(&seconds))) + &seconds)
+                Some(shorten(&escape(what), room.saturating_sub(columns(&seconds))) + &seconds)
             }
-            Text::Whole(line) => Some(shorten(line, room)),
+            Text::Whole(line) => Some(shorten(&escape(line), room)),
             Text::Hidden => None,
         }
     }
