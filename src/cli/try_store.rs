@@ -1,5 +1,6 @@
 //! `raftcheck try`: a first look at a store, without any suite. The work is done in the crate `preflight`, inside a sandbox.
 
+use std::fs::{File, TryLockError};
 use std::io::{BufRead, BufReader, Read};
 use std::os::unix::process::CommandExt;
 use std::path::{Path, PathBuf};
@@ -44,7 +45,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let name = store.display().to_string();
     let vocabulary = super::stores::with_file(suite::vocabulary(), &store, &name)?;
     let mut suite = read(args, &name, &vocabulary)?;
-    let directory = fresh(&args.out.join("try").join(&suite.system.system))
+    let (directory, _lock) = claim(&args.out.join("try"), &suite.system.system)
         .map_err(|error| Failure::harness(format!("{error}; choose another place with --out DIR")))?;
     interrupt::watch()?;
     let version = runner().probe(&suite, &name)?;
@@ -154,7 +155,23 @@ fn lines(pipe: Option<impl Read>) -> impl Iterator<Item = String> {
     lines.map(|line| String::from_utf8_lossy(&line).into_owned())
 }
 
-/// A directory for this trial. The previous one is removed, because it holds nothing worth keeping.
+/// A directory for this trial, which is its own as long as the returned file is open. It has the name of the store, and a number
+/// if another trial is using that name. On a file system without locks, the trial goes on unlocked.
+fn claim(folder: &Path, store: &str) -> std::io::Result<(PathBuf, File)> {
+    std::fs::create_dir_all(folder).map_err(|error| named(folder, error))?;
+    let mut number = 1;
+    loop {
+        let name = if number == 1 { store.to_owned() } else { format!("{store}.{number}") };
+        let path = folder.join(format!(".{name}.lock"));
+        let lock = File::create(&path).map_err(|error| named(&path, error))?;
+        if !matches!(lock.try_lock(), Err(TryLockError::WouldBlock)) {
+            return Ok((fresh(&folder.join(name))?, lock));
+        }
+        number += 1;
+    }
+}
+
+/// Empties the directory of a trial. What the previous one has left is not worth keeping.
 fn fresh(directory: &Path) -> std::io::Result<PathBuf> {
     let made = match std::fs::remove_dir_all(directory) {
         Err(error) if error.kind() != std::io::ErrorKind::NotFound => Err(error),

@@ -47,7 +47,6 @@ impl RunDir {
     /// Like [`Self::create`], for a run that must not move `latest`.
     pub fn create_aside(out: &Path, suite: &str, seed: u64) -> io::Result<Self> {
         let parent = out.join(suite);
-        fs::create_dir_all(&parent).map_err(|error| named(&parent, error))?;
         let stamp = chrono::DateTime::<chrono::Utc>::from(std::time::SystemTime::now())
             .format("%Y%m%dT%H%M%SZ")
             .to_string();
@@ -55,9 +54,12 @@ impl RunDir {
         for attempt in 0..1000 {
             let name = if attempt == 0 { base.clone() } else { format!("{base}.{attempt}") };
             let path = parent.join(&name);
+            fs::create_dir_all(&parent).map_err(|error| named(&parent, error))?;
             match fs::create_dir(&path) {
                 Ok(()) => return Ok(Self { path: path.canonicalize()? }),
-                Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {}
+                // Another command has taken the name, or has removed the empty folder after its own last run.
+                Err(error)
+                    if matches!(error.kind(), io::ErrorKind::AlreadyExists | io::ErrorKind::NotFound) => {}
                 Err(error) => return Err(named(&path, error)),
             }
         }
