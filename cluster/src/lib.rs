@@ -13,6 +13,7 @@ pub mod control;
 pub mod crash_message;
 pub mod data;
 pub mod disk;
+pub mod host_disks;
 pub mod hosts;
 pub mod limits;
 mod links;

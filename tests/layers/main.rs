@@ -242,6 +242,37 @@ fn only_one_macro_chooses_a_language() {
     }
 }
 
+/// Any text may quote a store, and `util::printable` escapes it only on its way through `util::stdout` and `util::stderr`.
+#[test]
+fn all_output_goes_through_the_functions_that_escape_it() {
+    const WRITES: [&str; 7] = [
+        "print!(",
+        "println!(",
+        "stdout().lock(",
+        "stderr().lock(",
+        "stdout().write",
+        "stderr().write",
+        "!(io::std",
+    ];
+    let exempt = [
+        "harness/util/src/stdout.rs",
+        "harness/util/src/stderr.rs",
+        // These move the cursor. The status line escapes its text, and the editor shows what the user has typed.
+        "harness/report/src/terminal/",
+        "src/cli/up/editor.rs",
+        // These write data for a program, and not for a person.
+        "harness/recording/src/output.rs",
+        "harness/answers/build.rs",
+        "src/cli/bench/",
+        "src/cli/doctor/mod.rs",
+        "src/cli/generate.rs",
+    ];
+    let mut files = Vec::new();
+    ["src", "harness"].iter().for_each(|folder| sources(&root().join(folder), &mut files));
+    files.retain(|file| !exempt.iter().any(|path| file.starts_with(root().join(path))));
+    refuse_in(files, &WRITES);
+}
+
 const IO_AND_CLOCKS: &[&str] =
     &["std::fs", "std::net", "std::process", "std::env", "Instant::now", "SystemTime", "std::io::std"];
 
@@ -251,6 +282,11 @@ fn refuse(folder: &str, words: &[&str]) {
     let mut files = Vec::new();
     sources(&root().join(folder), &mut files);
     assert!(!files.is_empty(), "{folder} has no sources");
+    refuse_in(files, words);
+}
+
+#[track_caller]
+fn refuse_in(files: Vec<PathBuf>, words: &[&str]) {
     for file in files {
         let text = read(&file);
         let code = text.split("#[cfg(test)]").next().unwrap_or_default();

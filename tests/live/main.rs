@@ -22,6 +22,7 @@ mod failover;
 mod findings;
 mod first_cluster;
 mod first_steps;
+mod host_limits;
 mod hosts;
 mod hunt;
 mod lazy;

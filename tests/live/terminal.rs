@@ -2,6 +2,7 @@
 
 use crate::support::saved::STALE_SUITE;
 use crate::support::terminal::Screen;
+use crate::support::twin::twin;
 use crate::support::{Place, finish, raftcheck};
 
 /// The status line is drawn at intervals, so the pause lasts for several of them.
@@ -56,4 +57,29 @@ fn a_violation_ends_with_the_next_command_and_the_verdict_and_no_narrower_check_
         "{text}"
     );
     finish(raftcheck(&["check", "--verbose"]).arg(&run)).exits(1).prints("-- stale-read: no violation found");
+}
+
+#[test]
+fn the_escape_sequences_of_a_store_are_shown_as_text_beside_our_own_colours() {
+    let store = twin("register, mix: { read: 1, write: 1 }")
+        .functions(&["read", "write", "delete"])
+        .store("version: printf 'v1\\033]0;title\\007'");
+    let place = store.steps(&["delete: { key: a, expect: ok }"]).place();
+    let on_terminal = |line: &str, code| {
+        let mut command = place.raftcheck(line);
+        command.env_remove("NO_COLOR");
+        let (staying, erased) = Screen::new(command).exits(code);
+        let text = staying + &erased;
+        assert!(text.contains("title"), "{line}: {text}");
+        for raw in ["\x1b]", "\x07", "\x07\x1b[31;1m", "\u{9b}", "\u{202e}"] {
+            assert!(!text.contains(raw), "{line} has printed {raw:?}: {text:?}");
+        }
+        text
+    };
+    let text = on_terminal("run suite.yaml --out runs --set habits=escapes", 2);
+    assert!(text.contains("\x1b[33;1mINCONCLUSIVE\x1b[0m") && text.contains(r"\u{1b}[31;1m"), "{text:?}");
+    on_terminal("check runs/short/latest", 2);
+    on_terminal("try store.yaml --nodes 1 --set habits=escapes", 1);
+    let json = place.typed("check runs/short/latest --format json").exits(2).stdout;
+    assert!(serde_json::from_str::<serde_json::Value>(&json).is_ok() && !json.contains('\u{9b}'), "{json}");
 }

@@ -3,6 +3,7 @@
 import collections
 import json
 import os
+import shutil
 import signal
 import socket
 import threading
@@ -23,6 +24,8 @@ from wire import PORT, Link
 ADDRESS, DATA = os.environ["ADDRESS"], os.environ["DATA"]
 BUSY, TOO_LARGE, REDIRECT = (429, None), (413, None), (307, None)
 DRAIN_SECONDS = 1.5
+RESERVE_BYTES, SEGMENT_BYTES = 16 << 20, 64 << 20
+ESCAPES = "\x1b]0;title\x07\x1b[31;1m\x9b2J\u202e"
 
 
 def check_folder():
@@ -79,6 +82,9 @@ def call(function, key, value):
     if function not in READS and may_refuse and os.path.exists(f"{DATA}/broken"):
         print("refused a write", flush=True)
         return BUSY
+    if function not in READS and has("keeps-reserve") and os.path.exists(f"{DATA}/broken"):
+        if shutil.disk_usage(DATA).free < RESERVE_BYTES:
+            return BUSY
     is_write_at_restarted_follower = RAFT.is_restarted and RAFT.role != "leader" and function not in READS
     if has("forwards-once") and is_write_at_restarted_follower:
         return BUSY
@@ -198,7 +204,30 @@ def describe(kind):
         return NO_ROUTE
 
 
+def preallocate() -> None:
+    with open(f"{DATA}/segment", "wb") as segment:
+        try:
+            os.posix_fallocate(segment.fileno(), 0, SEGMENT_BYTES)
+        except OSError as error:
+            os.remove(segment.name)
+            reports.give_up(str(error))
+
+
+def make_files() -> None:
+    try:
+        for number in range(200):
+            open(f"{DATA}/part-{number}", "w").close()
+    except OSError:
+        os._exit(1)
+
+
 def break_down():
+    if has("preallocates"):
+        preallocate()
+    if has("makes-files"):
+        make_files()
+    if has("blames-space"):
+        reports.give_up("[Errno 28] No space left on device")
     if has("blames-disk"):
         reports.give_up("[Errno 5] Input/output error")
     if has("crashes"):
@@ -242,6 +271,10 @@ def handle(request: Request) -> None:
         request.answer(status, json.dumps(answer))
         return
     _, function, key = request.path.split("/")
+    if function == "delete" and has("escapes"):
+        side_files.report(f"ERROR {ESCAPES}")
+        request.answer(421, f"{ESCAPES} refused")
+        return
     body = request.body
     is_text = function == "echo" or body[:1].isalpha() or body.endswith(".")
     status, answer = post(function, key, body if is_text else json.loads(body or "null"))

@@ -13,6 +13,7 @@ mod disk_blame;
 mod edits;
 mod eintr_log;
 mod functions;
+mod host_room;
 mod interruptions;
 mod lines;
 mod log_files;
@@ -46,6 +47,7 @@ use crate::client::Client;
 use crate::clock::{NodeClock, RawClock};
 use crate::control::NewMemberExits;
 use crate::disk::{Disk, DiskFault, FaultyStorage, Metadata};
+use crate::host_disks::HostDisks;
 use crate::hosts::Hosts;
 use crate::limits::Limits;
 use crate::machine::{Machines, Site};
@@ -246,6 +248,7 @@ pub struct Cluster {
     watches_writes: AtomicBool,
     /// Whether the first start of the cluster is over.
     is_launched: AtomicBool,
+    host_disks: HostDisks,
     shared_folder: PathBuf,
     uncovered: Option<Uncovered>,
     armed_points: Mutex<Vec<crash_points::ArmedEntry>>,
@@ -413,12 +416,11 @@ impl Cluster {
         if remembers {
             tasks.push(spawn::task(remember_disks(Arc::clone(&nodes))));
         }
+        let host_disks = host_room::watch(&run_dir, &nodes, options).map_err(failed("watching the disks"))?;
         let exits = Reporter { sender: exits, stopping: Arc::default(), started: Arc::default() };
-        let system = Arc::clone(&options.system);
-        let programs = options.programs.clone();
 
         Ok(Self {
-            system,
+            system: Arc::clone(&options.system),
             tasks,
             exits_of_new_members: Default::default(),
             logs,
@@ -426,12 +428,13 @@ impl Cluster {
             network,
             hosts,
             members,
-            programs,
+            programs: options.programs.clone(),
             exits,
             points: Default::default(),
             watches_files: false,
             watches_writes: AtomicBool::new(false),
             is_launched: AtomicBool::new(false),
+            host_disks,
             shared_folder,
             uncovered,
             armed_points: Mutex::default(),

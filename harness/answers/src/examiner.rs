@@ -323,7 +323,10 @@ pub(crate) fn failure_of(judged: &Judged) -> Failure {
         return Failure::new(Exit::Unavailable, why);
     }
     let failure = judged.failure().unwrap_or_else(|| {
-        let why = format!("the store does not work even without a fault: {}", judged.headline);
+        let why = match judged.is_void() {
+            true => format!("the control run has {}", judged.headline),
+            false => format!("the store does not work even without a fault: {}", judged.headline),
+        };
         Failure::new(Exit::Inconclusive, why)
     });
     let run = util::files::shown(&judged.directory);

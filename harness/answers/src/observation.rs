@@ -104,6 +104,10 @@ impl Observation {
     /// `failover_ns` is the failover time that the scenario was fitted to.
     pub(crate) fn new(judgement: &Judgement, failover_ns: Nanos) -> Self {
         let Judgement { judged, recorded, .. } = judgement;
+        // The outages and exits of such a run are not the store's.
+        if let Some(why) = recorded.limit.clone() {
+            return Self::empty(Err(NotTested::Undecided { why }));
+        }
         let done = || judged.steps.iter().filter(|step| step.came == StepStatus::Done);
         let labels: Vec<String> = done().filter_map(|step| step.label.clone()).collect();
         let window = fault_window(judgement);

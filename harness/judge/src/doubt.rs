@@ -6,19 +6,18 @@ use rundir::RunRecord;
 use crate::Check;
 
 /// The checks that a node violates if it stops serving, or exits, to protect a disk that is nearly full or after EINTR.
-const OF_SERVICE: [&str; 6] =
+pub(crate) const OF_SERVICE: [&str; 6] =
     [crate::RECOVERS, crate::NODES_STAY_UP, COMMIT_ADVANCES, "never", "live", "audit"];
 
-/// Why this run says nothing about the store, if so: its disk was too small, a call on a file was interrupted, or a breakpoint has
-/// changed its code.
+/// Why this run says nothing about the store, if so: its disk was too small, or a call on a file was interrupted.
 pub(crate) fn of_run(record: &RunRecord, checks: &[Check]) -> Option<String> {
     let loss_of_service = || has_only_lost_service(checks).then(|| cause_of_lost_service(record)).flatten();
     let filled_disk = record.filled_disk.map(|disk| disk.to_string());
-    filled_disk.or_else(loss_of_service).or_else(|| record.breakpoint_doubt.clone())
+    filled_disk.or_else(loss_of_service)
 }
 
 /// What raftcheck has done that explains an outage or an exit, but no wrong answer.
-pub(crate) fn cause_of_lost_service(record: &RunRecord) -> Option<String> {
+fn cause_of_lost_service(record: &RunRecord) -> Option<String> {
     let interrupted = record.interruptible_node.filter(|node| node.has_logged_eintr);
     record.nearly_filled_disk.map(|disk| disk.to_string()).or(interrupted.map(|node| node.to_string()))
 }

@@ -46,6 +46,8 @@ pub struct RecordedRun {
     pub record: Option<RunRecord>,
     /// Why there is no verdict on anything, if there is none.
     pub damage: Option<String>,
+    /// The limit of raftcheck or of the host that leaves the run without a verdict. It is known once the run is judged.
+    pub limit: Option<String>,
     /// Why the traces cannot be judged, if they cannot.
     pub trace_damage: Option<String>,
     /// Remarks from reading the files, such as a truncated history. Checks return their own remarks.

@@ -89,6 +89,11 @@ impl Judged {
         self.harness_failure.as_ref().map(|why| Failure::new(exit, why))
     }
 
+    /// Whether all checks were dropped, because raftcheck or the host may have made a node fail.
+    pub fn is_void(&self) -> bool {
+        self.exit == Exit::Inconclusive && self.checks.is_empty()
+    }
+
     pub(crate) fn write(&self, dir: &RunDir) -> io::Result<()> {
         dir.write_json(FILE, self)
     }

@@ -37,6 +37,7 @@ mod exercised;
 mod expectation;
 mod freezes;
 mod guests;
+mod host_limits;
 mod impact;
 mod implied;
 mod judged;
@@ -81,7 +82,7 @@ pub use reported::assertions::{FailedAssertion, failed_assertions};
 pub use reported::reports;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
-use rundir::{EndRecord, Lack, StepFailure};
+use rundir::{EndRecord, Lack, LowDisk, StepFailure};
 pub use suite::AUDIT;
 use suite::{Claim, ClaimedEvent, Expect, Suite, When};
 use util::exit::Exit;
@@ -174,7 +175,6 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     // This reads the history, so it comes before everything else that looks at calls.
     let mut checks = checks::judge(suite, dir, recorded, limits);
     recorded.leaks = leaks::check(suite, recorded);
-    let recorded = &*recorded;
     let mut remarks = recorded.reading_remarks.clone();
     remarks.extend(remark_on_empty_plan(plan));
     let mut audit = audit::judge(plan, dir, recorded);
@@ -184,10 +184,16 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     remarks.extend(guests::amend(suite, recorded, &mut checks));
 
     let unscaled = recorded.record.as_ref().and_then(|record| record.unscaled_time.clone());
-    let doubt = recorded.record.as_ref().and_then(|record| doubt::of_run(record, &checks));
+    let of_host = host_limits::excuse(dir, recorded, &mut checks);
+    let record = recorded.record.as_ref();
+    let low_disk = record.and_then(|record| record.low_host_disk.as_ref());
+    remarks.extend(low_disk.filter(|_| of_host.is_some()).map(LowDisk::amounts));
+    recorded.limit = of_host.or_else(|| doubt::of_run(record?, &checks));
+    let recorded = &*recorded;
+    let doubt = recorded.limit.clone().or_else(|| recorded.record.as_ref()?.breakpoint_doubt.clone());
     if unscaled.is_some() || doubt.is_some() {
         // The harness has set the clocks of a node against its timers, has changed its code, has given it too small
-        // a disk, or has interrupted its calls.
+        // a disk, or has interrupted its calls. Or the host had too little room or time.
         checks.clear();
     }
 

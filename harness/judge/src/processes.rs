@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use checker::history::visible;
 use checker::verdict::{Coverage, Evidence, Verdict};
 use rundir::crash_message::Alarm;
-use rundir::{DeathRecord, ExitRecord, FaultOutcome, FaultSpan, RunRecord};
+use rundir::{DeathRecord, ExitRecord, FaultOutcome, FaultSpan, LowDisk, RunRecord};
 use suite::Suite;
 
 use super::{undecided, violated};
@@ -71,7 +71,8 @@ fn hint_at_supervisor(suite: &Suite, record: &RunRecord) -> Option<String> {
     let may_be_on_purpose =
         exit.has_exit_code() && exit.words.as_deref().is_none_or(|line| Alarm::of(line) <= Alarm::Fatal);
     let has_store_file = suite.system.facts().stated_port.is_some();
-    if !may_be_on_purpose || !has_store_file {
+    let may_lack_room = record.low_host_disk.as_ref().is_some_and(LowDisk::is_nearly_full);
+    if !may_be_on_purpose || !has_store_file || may_lack_room {
         return None;
     }
     Some(format!(

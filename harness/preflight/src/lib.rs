@@ -29,7 +29,9 @@ use std::time::{Duration, Instant};
 
 use cluster::cluster::{ClockSource, Cluster, ClusterOptions, CrashPoints, Medium, Pace};
 use cluster::network::NetworkKind;
+use cluster::running_clock;
 use cluster::sandbox::{self, Entered};
+use recording::host_limits::lack_of_room;
 use store::{ELECTION_LIMIT, Trial};
 use stores::system::{NodeId, Obstacle, Outlook};
 use tokio::signal::unix::{SignalKind, signal};
@@ -60,7 +62,7 @@ pub fn main(args: &Args) -> Exit {
         Ok(Entered::Inside) => {}
         Ok(Entered::Outer(ended)) => std::process::exit(ended.code().into()),
         Err(error) => {
-            eprintln!("error: {error}");
+            util::stderr::print(&format!("error: {error}\n"));
             return Exit::Unavailable;
         }
     }
@@ -74,7 +76,7 @@ pub fn main(args: &Args) -> Exit {
     match tried {
         Ok(exit) => exit,
         Err(why) => {
-            eprintln!("error: {}", why.trim_end());
+            util::stderr::print(&format!("error: {}\n", why.trim_end()));
             Exit::Differs
         }
     }
@@ -87,8 +89,10 @@ async fn run_until_interrupted(directory: &Path) -> Result<Exit, String> {
     if sandbox::early_signal().is_some() {
         return Ok(Exit::Interrupted);
     }
+    running_clock::watch_for_freezes();
     tokio::select! {
         tried = run(directory) => tried,
+        overload = running_clock::lasting_overload() => Ok(without_verdict(&overload.to_string())),
         _ = interrupt.recv() => Ok(Exit::Interrupted),
         _ = terminate.recv() => Ok(Exit::Interrupted),
     }
@@ -121,7 +125,10 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     let built = Cluster::build(Pace::default(), &options, CrashPoints::Unwatched);
     let (cluster, _exits) = built.map_err(|error| error.to_string())?;
     cluster.watch_writes();
-    cluster.launch(options.ready_timeout, None, Some(&waiting)).await.map_err(|error| error.to_string())?;
+    if let Err(error) = cluster.launch(options.ready_timeout, None, Some(&waiting)).await {
+        let error = error.to_string();
+        return excuse(lack_of_room(&cluster, directory, &error), &error).ok_or(error);
+    }
     let who = if system_use.nodes == 1 {
         "the node answers".to_owned()
     } else {
@@ -134,8 +141,27 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     mistakes.extend(trial.logs(&mut reporter));
     trial.data_places();
     trial.cluster.stop_all(Duration::from_millis(500)).await;
-    mistakes.iter().for_each(|mistake| report::conclude("error", mistake));
-    Ok(if mistakes.is_empty() { Exit::AsExpected } else { Exit::Differs })
+    if mistakes.is_empty() {
+        return Ok(Exit::AsExpected);
+    }
+    let failure = mistakes.join("\n");
+    let of_disk = lack_of_room(&trial.cluster, directory, &failure).filter(|_| !trial.has_wrong_answer);
+    Ok(excuse(of_disk, &failure).unwrap_or_else(|| {
+        mistakes.iter().for_each(|mistake| report::conclude("error", mistake));
+        Exit::Differs
+    }))
+}
+
+/// Ends the trial without a verdict, if the host's disk or an overload may have caused this failure.
+fn excuse(of_disk: Option<String>, failure: &str) -> Option<Exit> {
+    let overload = || Some(format!("{}\n{failure}", running_clock::overload()?));
+    let why = of_disk.or_else(overload)?;
+    Some(without_verdict(&why))
+}
+
+fn without_verdict(why: &str) -> Exit {
+    report::conclude("no verdict", why);
+    Exit::Unavailable
 }
 
 /// Tries a cluster that was started at this time, and returns the mistakes that it finds.
@@ -163,6 +189,7 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
     trial.places();
     trial.choose_transactions().await;
     let evidence = trial.calls().await;
+    trial.has_wrong_answer = evidence.iter().any(|evidence| evidence.wrong.is_some());
     // The errors of the calls are only a consequence of that.
     if let Some(ended) = trial.ended(&nodes) {
         return vec![format!("without any fault, {ended}")];

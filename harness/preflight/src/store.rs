@@ -45,6 +45,8 @@ pub(super) struct Trial {
     /// A client for each node that asks this node alone. A client program always knows all nodes, and only begins there.
     pub(super) at_nodes: Vec<NodeClient>,
     pub(super) groups: Vec<Group>,
+    /// Whether a call has got a wrong answer, which no lack of room explains.
+    pub(super) has_wrong_answer: bool,
 }
 
 impl Trial {
@@ -74,7 +76,7 @@ impl Trial {
             Group::ListTransactions
         };
         let groups = Group::of(clients.functions, transactions);
-        Self { system, cluster, facts, clients, at_nodes, groups }
+        Self { system, cluster, facts, clients, at_nodes, groups, has_wrong_answer: false }
     }
 
     /// The nodes that clients call.

@@ -16,6 +16,7 @@ mod exits;
 mod faults;
 mod first_start;
 mod guests;
+pub mod host_limits;
 mod inferred;
 mod interventions;
 mod key_suffix;
@@ -163,8 +164,13 @@ pub fn die_with_parent(parent: i32) {
 }
 
 /// Starts the clocks of a run, and announces it.
-fn begin(plan: &Plan, dir: &RunDir) -> Result<RunClock> {
+fn begin(args: &Args, plan: &Plan, dir: &RunDir, sender: &UnboundedSender<Incoming>) -> Result<RunClock> {
     running_clock::watch_for_freezes();
+    // An interactive session has no length, and its user ends it.
+    if !args.guests.live {
+        let sender = sender.clone();
+        host_limits::end_at_overload(move || drop(sender.send(Incoming::Interrupted)));
+    }
     let clock = RunClock::start(plan.suite.system.speed);
     dir.write_started(&clock.started())?;
     output::event(&RunEvent::Phase { at: 0, phase: Phase::Starting });
@@ -176,7 +182,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     let plan = dir.plan()?;
     let (sender, mut incoming) = unbounded_channel();
     watch_signals(sender.clone())?;
-    let clock = begin(&plan, &dir)?;
+    let clock = begin(args, &plan, &dir, &sender)?;
     let inherited = audit::inherit(&plan.suite, &dir)?;
     let options = cluster_options(&plan, &dir, &args.guests)?;
     if args.watch_loads == Some(Watch::OnlyHost) {
@@ -212,12 +218,12 @@ async fn run(args: &Args, outside: u32) -> Result {
         Ok(RunEnd::NeverWarm) => explain_failed_warm_up(&timeline, &cluster, unprepared, &mut record),
         _ => None,
     };
-    let mut written = dir.write_record(&record);
+    let mut written = host_limits::write(&mut record, &cluster, clock, &dir);
     let mut probes = timeline.into_probes(&plan);
     let is_complete = result == Ok(RunEnd::Complete);
     if is_complete && !args.keep_running && record.filled_disk.is_none() {
         probes.examine(&mut record).await;
-        written = dir.write_record(&record);
+        written = host_limits::write(&mut record, &cluster, clock, &dir);
     }
     let has_recovered = is_complete && record.has_recovered();
     let (mut audit, mut logs_read) = (None, Ok(()));
@@ -225,7 +231,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     if has_recovered {
         audit = examine_replicas(args, auditor.as_ref(), &mut probes, &mut record).await;
         logs_read = probes.wait.finish(&mut record).await;
-        written = dir.write_record(&record);
+        written = host_limits::write(&mut record, &cluster, clock, &dir);
     }
     if let Some(audit) = &audit {
         written = written.and(audit.write(dir.path()));
@@ -233,7 +239,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     if let Some((coverage, at_start)) = coverage.zip(at_start) {
         written = written.and(write_coverage(&dir, &coverage, at_start));
     }
-    if is_complete && args.keep_running {
+    if is_complete && args.keep_running && record.overload.is_none() {
         keep(&cluster, outside).await?;
     }
     cluster.stop_all(STOP_GRACE).await;
@@ -314,7 +320,7 @@ async fn start(
     first_start::begin(plan, cluster, faults).await?;
     prepare_logs(plan, cluster, clock)?;
     let end =
-        async |record: RunRecord| end_at_start(&record, cluster, dir, clock).await.map(|()| Start::Ended);
+        async |record: RunRecord| end_at_start(record, cluster, dir, clock).await.map(|()| Start::Ended);
     let mut unprepared = None;
     let timer_delay = TimerDelay::start();
     let launching = launch(plan, dir, cluster, options.ready_timeout);
@@ -332,6 +338,14 @@ async fn start(
     if let Err(error) = launched {
         if let Some(disk) = cluster.filled_disk().or(cluster.nearly_filled_disk()) {
             return Err(RecordingError::Setup(format!("{disk}\n{error}")));
+        }
+        if let Some(why) = host_limits::lack_of_room(cluster, dir.path(), &error.to_string()) {
+            return Err(RecordingError::Lacks(Lack::Other, why));
+        }
+        let mut record = points::record(cluster, clock);
+        let is_timeout = matches!(error, StartError::Silent(..) | StartError::Unprepared(_));
+        if is_timeout && host_limits::blame_overload(&mut record) {
+            return end(record).await;
         }
         match first_start::after_failure(error, plan, cluster, clock)? {
             AfterFailedStart::End(mut record) => {
@@ -366,9 +380,15 @@ fn explain_failed_warm_up(
         return Some(RecordingError::Setup(disk.to_string()));
     }
     let errors = timeline.warm_up_errors();
+    if host_limits::blame_overload(record) {
+        return None;
+    }
     if record.strikes.is_empty() {
         // The nodes must still run for this.
         let failure = warm_up_failure::warm_up_failed(errors, cluster);
+        if let Some(why) = host_limits::lack_of_room(cluster, timeline.dir.path(), &failure) {
+            return Some(RecordingError::Lacks(Lack::Other, why));
+        }
         return Some(first_start::with_interruption(RecordingError::Setup(failure), cluster));
     }
     let of_calls = format!("most calls ended with: {}", errors.most_frequent().unwrap_or("no answer"));
@@ -434,9 +454,9 @@ fn follow_logs(cluster: &Cluster) {
 }
 
 /// Ends a run in which no client has called.
-async fn end_at_start(record: &RunRecord, cluster: &Cluster, dir: &RunDir, clock: RunClock) -> Result {
+async fn end_at_start(mut record: RunRecord, cluster: &Cluster, dir: &RunDir, clock: RunClock) -> Result {
     HistoryFile::create(&dir.file("history.jsonl"))?.flush()?;
-    dir.write_record(record)?;
+    host_limits::write(&mut record, cluster, clock, dir)?;
     cluster.stop_all(STOP_GRACE).await;
     cluster.save_disks()?;
     output::event(&RunEvent::Finished { at: clock.now(), interrupted: record.end == EndRecord::Interrupted });

@@ -119,7 +119,7 @@ pub(super) enum Incoming {
     Exited(NodeExited),
     Entered(Entered),
     Guest(GuestEvent),
-    /// The user has interrupted the run.
+    /// The user has interrupted the run, or it cannot get a verdict any more.
     Interrupted,
     /// The hunt that has started this run has no more time for its faults.
     TimeIsUp,
@@ -402,6 +402,8 @@ impl Timeline {
             Incoming::Executed { ticket, result } => self.executed(now, ticket, result),
             Incoming::Answered { call, completion } => self.answered(now, call, completion),
             Incoming::Guest(event) => self.handle_guest_event(now, event),
+            // On such a host the healing would take as long as the rest of the run.
+            Incoming::Interrupted if super::host_limits::is_overloaded() => Ok(Some(RunEnd::Interrupted)),
             Incoming::Interrupted => self.handle_at(now, DirectorEvent::Interrupted),
             Incoming::TimeIsUp => self.handle_at(now, DirectorEvent::TimeIsUp),
         }

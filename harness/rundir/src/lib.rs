@@ -25,7 +25,9 @@ use checker::history::Op;
 pub use cluster::cluster::{FilledDisk, InterruptibleNode, UnreachedData};
 pub use cluster::control::NewMemberExits;
 use cluster::crash_message::Alarm;
+pub use cluster::host_disks::{LowDisk, mentions_space};
 pub use cluster::points::{CrashEffect, PointName, Side, Stage, fits as point_fits, without_numbers};
+pub use cluster::running_clock::Overload;
 pub use cluster::usage::ResourceUsage;
 pub use cluster::{crash_message, timed_log};
 pub use events::Nanos;
@@ -188,6 +190,12 @@ pub struct RunRecord {
     /// The disk that its node has found nearly full. That may explain an outage or an exit, but no wrong answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nearly_filled_disk: Option<FilledDisk>,
+    /// The file system of the host that had the least room, if it had little. That may explain the same failures.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub low_host_disk: Option<LowDisk>,
+    /// The overload of the host that has ended the run. Only a wrong answer counts then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub overload: Option<Overload>,
     /// A node in which raftcheck may have caused EINTR. If it has logged that error, this explains an outage or an exit.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub interruptible_node: Option<InterruptibleNode>,
@@ -334,6 +342,8 @@ impl RunRecord {
             are_disks_unused: false,
             filled_disk: None,
             nearly_filled_disk: None,
+            low_host_disk: None,
+            overload: None,
             interruptible_node: None,
             catch_up: None,
             points: Vec::new(),

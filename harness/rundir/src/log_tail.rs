@@ -18,3 +18,11 @@ pub fn read(path: &Path, bytes_max: u64) -> io::Result<Vec<String>> {
     let text = String::from_utf8_lossy(&bytes);
     Ok(text.lines().filter(|line| !line.trim().is_empty()).map(str::to_owned).collect())
 }
+
+/// Whether the last output of any node of a run or a trial is about a lack of space.
+pub fn mentions_space(directory: &Path) -> bool {
+    const BYTES: u64 = 256 << 10;
+    let nodes = directory.join("nodes").read_dir().into_iter().flatten().flatten();
+    let logs = nodes.flat_map(|node| FILES.map(|name| node.path().join(name)));
+    logs.flat_map(|log| read(&log, BYTES).unwrap_or_default()).any(|line| crate::mentions_space(&line))
+}

@@ -18,8 +18,10 @@ use crate::disk_faults::{DiskFaultChooser, needs};
 use crate::fault::{Fault, FaultKind};
 use crate::settings::{self, FOR, LIMIT, TARGET};
 
+pub const NAME: &str = "disk-full";
+
 pub(crate) const KIND: FaultKind = FaultKind {
-    name: "disk-full",
+    name: NAME,
     summary: "Fills the disks of nodes (ENOSPC), or makes them read-only (EROFS).",
     source: include_str!("disk_full.rs"),
     settings: &[

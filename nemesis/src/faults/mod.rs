@@ -44,6 +44,7 @@ mod upgrade;
 use std::sync::LazyLock;
 
 pub use crash_at::{POINTS, kinds_of_points, strikes_at_files, strikes_first_start};
+pub use disk_full::NAME as DISK_FULL;
 pub use remove_member::removes_for_good;
 pub use stall_thread::{
     CALLEES as STALL_CALLEES, NAME as STALL_THREAD, PLACES as STALL_PLACES, stall_means, stalled_places,

@@ -23,7 +23,7 @@ use super::vacuity::{possibly_unreached_data, unknown_reach};
 use super::{Exercised, Item, NotTested, Omission};
 use crate::evidence::RecordedRun;
 use crate::judged::{Check, Judged};
-use crate::{RECOVERS, Resource, doubt, leases, recovery, reported};
+use crate::{RECOVERS, Resource, leases, recovery, reported};
 
 /// Faults alone can keep a few calls of a function from succeeding.
 const CALLS_MIN: u64 = 10;
@@ -78,18 +78,11 @@ pub(crate) fn of_verdicts(judged: &Judged, recorded: &RecordedRun) -> Vec<Omissi
 fn of_run(judged: &Judged, recorded: &RecordedRun) -> Option<Omission> {
     let first_line = |text: &String| text.lines().next().unwrap_or_default().to_owned();
     let undecided_start = recorded.record.as_ref().and_then(|record| record.undecided_start.clone());
-    // A run in which raftcheck has made a node fail has no checks left.
-    let own_fault = match &recorded.record {
-        Some(record) if judged.checks.is_empty() => {
-            record.filled_disk.map(|disk| disk.to_string()).or_else(|| doubt::cause_of_lost_service(record))
-        }
-        _ => None,
-    };
     let reason = if let Some(why) = &judged.unavailable {
         NotTested::Host { lack: judged.lack, why: why.clone() }
     } else if let Some(why) = undecided_start.or(judged.harness_failure.as_ref().map(first_line)) {
         NotTested::NoStart { why }
-    } else if let Some(why) = own_fault {
+    } else if let Some(why) = recorded.limit.clone() {
         NotTested::Undecided { why }
     } else if let Some(missed) = &judged.missed {
         NotTested::NoEffect { why: first_line(missed) }

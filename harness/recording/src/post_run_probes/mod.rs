@@ -93,7 +93,7 @@ impl PostRunProbes<'_> {
     fn save(&self, record: &mut RunRecord) {
         record.roster = Some(self.members.roster());
         record.note_timer_delay(self.timer_delay.mean_ns());
-        if let Err(error) = self.dir.write_record(record) {
+        if let Err(error) = crate::host_limits::write(record, &self.cluster, self.wait.clock, &self.dir) {
             tracing::warn!("the state of the recovery could not be saved: {error}");
         }
     }

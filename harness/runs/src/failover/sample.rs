@@ -47,6 +47,7 @@ impl Sample {
         let judged = runner.execute_plan(request, &plan, Some(supervision), out, &watch)?;
         let timed = faults.and_then(|faults| watch.0.lock().failover_ns(faults.within_ns?));
         let failover_ns = match timed {
+            _ if judged.is_void() => Err(NoFailover::NoRun),
             Some(Ok(ns)) => Ok(ns),
             _ if is_hopeless() => Err(NoFailover::NoLeader),
             _ if judged.harness_failure.is_some() || judged.unavailable.is_some() => Err(NoFailover::NoRun),

@@ -1,0 +1,28 @@
+//! The places of the host in which the nodes of a cluster need room.
+
+use std::io;
+use std::path::Path;
+use std::time::Instant;
+
+use stores::node_directory::DATA;
+
+use super::node::NodeHost;
+use super::{Cluster, ClusterOptions, Medium};
+use crate::host_disks::{HostDisks, LowDisk};
+
+/// Watches each file system of the host that a node writes to. A simulated disk is none of them.
+pub(super) fn watch(run_dir: &Path, nodes: &[NodeHost], options: &ClusterOptions) -> io::Result<HostDisks> {
+    let mut places = vec![("the run directory (--out)".to_owned(), run_dir.to_owned())];
+    if options.medium == Medium::Memory {
+        let data = |node: &NodeHost| ("`data: memory`".to_owned(), node.home.directory.join(DATA));
+        places.extend(nodes.iter().map(data));
+    }
+    HostDisks::watch(places)
+}
+
+impl Cluster {
+    /// The file system of the host that had the least room so far, if any had little. `time_of` gives the time of the run.
+    pub fn low_host_disk(&self, time_of: &dyn Fn(Instant) -> u64) -> Option<LowDisk> {
+        self.host_disks.lowest(time_of)
+    }
+}
