@@ -18,8 +18,10 @@ const FREEZE_MIN: Duration = Duration::from_millis(500);
 
 /// This many of the longest delays may be suspensions, which are no overload however long they last.
 const SUSPENSIONS: usize = 3;
-/// A host is overloaded if it keeps this process waiting this many times as long as it lets it run.
+/// A host is overloaded if the freezes last this many times as long as the rest of the time.
 const OVERLOAD_FACTOR: u32 = 3;
+/// The same for all delays. The short ones prolong no wait, so they count only if hardly anything gets done.
+const STARVATION_FACTOR: u32 = 8;
 /// An overload ends a run once it has cost this much time.
 const LASTING_OVERLOAD: Duration = Duration::from_secs(15);
 /// An overload that has cost this much time explains a timeout.
@@ -75,19 +77,28 @@ struct Delays {
     running: Duration,
     /// The longest delays, in ascending order.
     longest: [Duration; SUSPENSIONS],
-    /// The sum of the other ones.
+    /// The sum of the other ones, and the part of it that is freezes.
     delayed: Duration,
+    frozen: Duration,
 }
 
 impl Delays {
-    const NONE: Self =
-        Self { running: Duration::ZERO, longest: [Duration::ZERO; SUSPENSIONS], delayed: Duration::ZERO };
+    const NONE: Self = Self {
+        running: Duration::ZERO,
+        longest: [Duration::ZERO; SUSPENSIONS],
+        delayed: Duration::ZERO,
+        frozen: Duration::ZERO,
+    };
 
     /// Adds the gap between two ticks, in which the thread has used the processor for the time `worked`.
     fn add(&mut self, gap: Duration, worked: Duration) {
         let delay = gap.saturating_sub(TICK.max(worked));
         self.running += gap - delay;
-        self.delayed += delay.min(self.longest[0]);
+        let counted = delay.min(self.longest[0]);
+        self.delayed += counted;
+        if counted + TICK >= FREEZE_MIN {
+            self.frozen += counted;
+        }
         self.longest[0] = delay.max(self.longest[0]);
         self.longest.sort_unstable();
     }
@@ -97,7 +108,10 @@ impl Delays {
             delayed_ns: self.delayed.as_nanos() as u64,
             running_ns: self.running.as_nanos() as u64,
         };
-        (self.delayed > least.max(self.running * OVERLOAD_FACTOR)).then_some(overload)
+        let unfrozen = self.running + self.delayed - self.frozen;
+        let is_overloaded = self.frozen > least.max(unfrozen * OVERLOAD_FACTOR)
+            || self.delayed > least.max(self.running * STARVATION_FACTOR);
+        is_overloaded.then_some(overload)
     }
 }
 
@@ -239,11 +253,12 @@ mod tests {
 
     #[test]
     fn many_delays_are_an_overload_but_suspensions_and_own_work_are_not() {
-        for gaps in [(600, 30), (200, 100), (60_000, 4)] {
+        for gaps in [(600, 30), (400, 100), (60_000, 4)] {
             assert!(is_lasting_overload(&[(25, 40), gaps], 0.0), "{gaps:?}");
         }
         assert!(!is_lasting_overload(&[(25, 40), (3_600_000, 3), (25, 40)], 0.0));
         assert!(!is_lasting_overload(&[(25, 4000), (600, 100)], 0.0), "a long run bears a busy minute");
+        assert!(!is_lasting_overload(&[(150, 1000)], 0.0), "short delays prolong no wait");
         assert!(!is_lasting_overload(&[(600, 10)], 0.0), "it has not cost much time yet");
         assert!(!is_lasting_overload(&[(600, 100)], 0.9));
     }

@@ -62,7 +62,11 @@ impl Hunt<'_> {
     /// Adds an episode to the result.
     pub(super) async fn take(&self, run: &Run, purpose: &Purpose) -> Result<(), Failure> {
         self.take_exceptions(run, purpose);
-        if self.is_decided() || self.take_unfinished_recovery(run) || !self.counts(run, purpose) {
+        if self.is_decided() || self.take_unfinished_recovery(run) {
+            return Ok(());
+        }
+        if !self.counts(run, purpose) {
+            self.note_void(run);
             return Ok(());
         }
         let doubt = if is_unconfirmed_outage(run) { self.doubt_about_stall(run).await? } else { None };
@@ -90,6 +94,15 @@ impl Hunt<'_> {
         );
         if summary.has_exception_in(&directory) {
             self.writer.borrow_mut().add_run(run);
+        }
+    }
+
+    /// Remarks on a run that is no episode, if a limit such as an overloaded host has cost it its verdict.
+    fn note_void(&self, run: &Run) {
+        let remark = format!("a run that is no episode had {}", run.judged.headline);
+        let remarks = &mut self.state().summary.remarks;
+        if run.judged.is_void() && !remarks.contains(&remark) {
+            remarks.push(remark);
         }
     }
 
