@@ -3,12 +3,12 @@
 //! Invariant: such a limit explains a crash or a loss of service, but never a wrong answer.
 
 use checker::history::Outcome;
-use checker::verdict::Verdict;
+use checker::verdict::{Cause, Verdict};
 use events::reported::Reported;
 use rundir::layout::RunDir;
 use rundir::{log_tail, mentions_space};
 
-use crate::{COMMAND, Check, RecordedRun, doubt, reported, undecided};
+use crate::{COMMAND, Check, RECOVERS, RecordedRun, doubt, reported, undecided};
 
 /// Why the run has no verdict, if the host explains all that went wrong. If it explains only some violations, these become
 /// inconclusive.
@@ -16,7 +16,9 @@ pub(crate) fn excuse(dir: &RunDir, recorded: &RecordedRun, checks: &mut [Check])
     let overload = recorded.record.as_ref().and_then(|record| record.overload);
     let why = match overload {
         Some(overload) => overload.to_string(),
-        None if checks.iter().any(is_explicable) => lack_of_room(dir, recorded)?,
+        None if checks.iter().any(|check| is_explicable(check) || is_undecided_outage(check)) => {
+            lack_of_room(dir, recorded)?
+        }
         None => return None,
     };
     if checks.iter().filter(|check| check.is_violated()).all(is_explicable) {
@@ -36,6 +38,11 @@ fn is_explicable(check: &Check) -> bool {
         // The claims of a suite and the user's own test fail too if the store stops serving.
         name => doubt::OF_SERVICE.contains(&name) || check.is_claim() || name == COMMAND,
     }
+}
+
+/// The advice for such an outage, such as a longer `recovery`, would mislead on a full disk.
+fn is_undecided_outage(check: &Check) -> bool {
+    check.name == RECOVERS && matches!(check.verdict, Verdict::Inconclusive(Cause::Evidence { .. }))
 }
 
 fn lack_of_room(dir: &RunDir, recorded: &RecordedRun) -> Option<String> {
