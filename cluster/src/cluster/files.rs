@@ -17,6 +17,9 @@ use crate::machine::Site;
 use crate::system::NodeId;
 
 pub(super) struct Files {
+    pub(super) run_dir: PathBuf,
+    /// The paths under `writable`.
+    pub(super) writable: Vec<PathBuf>,
     pub(super) nodes: Arc<[NodeHost]>,
     pub(super) clients_layer: Arc<Layer>,
     pub(super) shared_folder: PathBuf,
@@ -59,6 +62,13 @@ impl Files {
             node.map_err(failed(&format!("the directory of {id}")))
         };
         let nodes = hosts.iter().zip(&layers).map(prepare).collect::<Result<_, _>>()?;
-        Ok(Self { nodes, clients_layer: Arc::clone(&layers[hosts.len()]), shared_folder, uncovered })
+        Ok(Self {
+            run_dir,
+            writable,
+            nodes,
+            clients_layer: Arc::clone(&layers[hosts.len()]),
+            shared_folder,
+            uncovered,
+        })
     }
 }

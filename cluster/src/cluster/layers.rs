@@ -80,11 +80,6 @@ impl Cluster {
         self.clients_layer.read_only_folders()
     }
 
-    /// A path on the file system in memory that holds the changes of all layers.
-    pub fn layer_storage(&self) -> PathBuf {
-        self.clients_layer.storage()
-    }
-
     /// What the nodes and the client programs have changed in their layers. Logs come last, and `not-data` does not apply.
     pub fn layer_changes(&self) -> Vec<LayerChange> {
         let mut by_path: BTreeMap<PathBuf, Vec<(String, Change)>> = BTreeMap::new();

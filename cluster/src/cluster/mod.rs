@@ -14,6 +14,7 @@ mod edits;
 mod eintr_log;
 mod files;
 mod functions;
+mod host_room;
 mod interruptions;
 mod layers;
 mod lines;
@@ -46,6 +47,7 @@ use crate::client::Client;
 use crate::clock::{NodeClock, RawClock};
 use crate::control::NewMemberExits;
 use crate::disk::{Disk, DiskFault, FaultyStorage, Metadata};
+use crate::host_disks::HostDisks;
 use crate::hosts::Hosts;
 use crate::layer::Layer;
 use crate::limits::Limits;
@@ -249,6 +251,7 @@ pub struct Cluster {
     watches_writes: AtomicBool,
     /// Whether the first start of the cluster is over.
     is_launched: AtomicBool,
+    host_disks: HostDisks,
     shared_folder: PathBuf,
     clients_layer: Arc<Layer>,
     uncovered: Option<Uncovered>,
@@ -376,8 +379,9 @@ impl Cluster {
             .map_err(failed("the nodes' hosts and their network"))?;
         let all = hosts.members();
         let members = all[..usize::from(options.nodes).min(all.len())].to_vec();
-        let Files { nodes, clients_layer, shared_folder, uncovered } =
-            Files::prepare(options, &members, &all)?;
+        let files = Files::prepare(options, &members, &all)?;
+        let host_disks = host_room::watch(&files, options).map_err(failed("watching the disks"))?;
+        let Files { nodes, clients_layer, shared_folder, uncovered, .. } = files;
         let machines = all
             .iter()
             .zip(nodes.iter())
@@ -397,11 +401,9 @@ impl Cluster {
             tasks.push(spawn::task(remember_disks(Arc::clone(&nodes))));
         }
         let exits = Reporter { sender: exits, stopping: Arc::default(), started: Arc::default() };
-        let system = Arc::clone(&options.system);
-        let programs = options.programs.clone();
 
         Ok(Self {
-            system,
+            system: Arc::clone(&options.system),
             tasks,
             exits_of_new_members: Default::default(),
             logs,
@@ -409,12 +411,13 @@ impl Cluster {
             network,
             hosts,
             members,
-            programs,
+            programs: options.programs.clone(),
             exits,
             points: Default::default(),
             watches_files: false,
             watches_writes: AtomicBool::new(false),
             is_launched: AtomicBool::new(false),
+            host_disks,
             shared_folder,
             clients_layer,
             uncovered,

@@ -53,9 +53,14 @@ impl WriteWatch {
     }
 
     fn note_outside(&mut self, call: &AccessCall, path: PathBuf) -> Option<()> {
-        let is_volatile = self.view.beside(&path).is_none() && (path.starts_with(SHARED_MEMORY) || self.view.is_in_container(call.thread));
+        let is_volatile = self.view.beside(&path).is_none()
+            && (path.starts_with(SHARED_MEMORY) || self.view.is_in_container(call.thread));
         // The mounts below the root of a process go with a reboot. Those of the layer stay.
-        let root = if is_volatile { self.root_of(call.thread)? } else { Arc::clone(self.files.locked().layer.as_ref()?.root()) };
+        let root = if is_volatile {
+            self.root_of(call.thread)?
+        } else {
+            Arc::clone(self.files.locked().layer.as_ref()?.root())
+        };
         let new = if call.access.may_store() { self.new_file(call, &path, &root) } else { None };
         let new = new.map(|new| WrittenFile { used: FileUse { is_volatile, ..new.used }, ..new });
         let mut state = self.files.locked();

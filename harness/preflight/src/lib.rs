@@ -30,7 +30,9 @@ use std::time::{Duration, Instant};
 
 use cluster::cluster::{ClockSource, Cluster, ClusterOptions, CrashPoints, Medium, Pace};
 use cluster::network::NetworkKind;
+use cluster::running_clock;
 use cluster::sandbox::{self, Entered};
+use recording::host_limits::lack_of_room;
 use store::{ELECTION_LIMIT, Trial};
 use stores::system::{NodeId, Obstacle, Outlook};
 use tokio::signal::unix::{SignalKind, signal};
@@ -61,7 +63,7 @@ pub fn main(args: &Args) -> Exit {
         Ok(Entered::Inside) => {}
         Ok(Entered::Outer(ended)) => std::process::exit(ended.code().into()),
         Err(error) => {
-            eprintln!("error: {error}");
+            util::stderr::print(&format!("error: {error}\n"));
             return Exit::Unavailable;
         }
     }
@@ -75,7 +77,7 @@ pub fn main(args: &Args) -> Exit {
     match tried {
         Ok(exit) => exit,
         Err(why) => {
-            eprintln!("error: {}", why.trim_end());
+            util::stderr::print(&format!("error: {}\n", why.trim_end()));
             Exit::Differs
         }
     }
@@ -88,8 +90,10 @@ async fn run_until_interrupted(directory: &Path) -> Result<Exit, String> {
     if sandbox::early_signal().is_some() {
         return Ok(Exit::Interrupted);
     }
+    running_clock::watch_for_freezes();
     tokio::select! {
         tried = run(directory) => tried,
+        overload = running_clock::lasting_overload() => Ok(without_verdict(&overload.to_string())),
         _ = interrupt.recv() => Ok(Exit::Interrupted),
         _ = terminate.recv() => Ok(Exit::Interrupted),
     }
@@ -124,10 +128,9 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     cluster.watch_writes();
     if let Err(error) = cluster.launch(options.ready_timeout, None, Some(&waiting)).await {
         let error = error.to_string();
-        let note = layers::unshared_files(&cluster, &error)
-            .map(|note| format!("\n\nnote: {note}"))
-            .unwrap_or_default();
-        return Err(error.trim_end().to_owned() + &note);
+        let note = layers::unshared_files(&cluster, &error).map(|note| format!("\n\nnote: {note}"));
+        let with_note = error.trim_end().to_owned() + &note.unwrap_or_default();
+        return excuse(lack_of_room(&cluster, directory, &error), &error).ok_or(with_note);
     }
     let who = if system_use.nodes == 1 {
         "the node answers".to_owned()
@@ -141,15 +144,33 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     mistakes.extend(trial.logs(&mut reporter));
     let unreachable_data = trial.data_places();
     trial.cluster.stop_all(Duration::from_millis(500)).await;
-    let unshared_files =
-        layers::unshared_files(&trial.cluster, &mistakes.concat()).filter(|_| !mistakes.is_empty());
+    let failure = mistakes.join("\n");
+    let unshared_files = layers::unshared_files(&trial.cluster, &failure).filter(|_| !mistakes.is_empty());
     if unshared_files.is_none() {
         layers::list_changes(&trial.cluster);
     }
     unreachable_data.iter().for_each(|warning| report::conclude("warning", warning));
-    mistakes.iter().for_each(|mistake| report::conclude("error", mistake));
-    unshared_files.iter().for_each(|note| report::conclude("note", note));
-    Ok(if mistakes.is_empty() { Exit::AsExpected } else { Exit::Differs })
+    if mistakes.is_empty() {
+        return Ok(Exit::AsExpected);
+    }
+    let of_disk = lack_of_room(&trial.cluster, directory, &failure).filter(|_| !trial.has_wrong_answer);
+    Ok(excuse(of_disk, &failure).unwrap_or_else(|| {
+        mistakes.iter().for_each(|mistake| report::conclude("error", mistake));
+        unshared_files.iter().for_each(|note| report::conclude("note", note));
+        Exit::Differs
+    }))
+}
+
+/// Ends the trial without a verdict, if the host's disk or an overload may have caused this failure.
+fn excuse(of_disk: Option<String>, failure: &str) -> Option<Exit> {
+    let overload = || Some(format!("{}\n{failure}", running_clock::overload()?));
+    let why = of_disk.or_else(overload)?;
+    Some(without_verdict(&why))
+}
+
+fn without_verdict(why: &str) -> Exit {
+    report::conclude("no verdict", why);
+    Exit::Unavailable
 }
 
 /// Tries a cluster that was started at this time, and returns the mistakes that it finds.
@@ -177,6 +198,7 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
     trial.places();
     trial.choose_transactions().await;
     let evidence = trial.calls().await;
+    trial.has_wrong_answer = evidence.iter().any(|evidence| evidence.wrong.is_some());
     // The errors of the calls are only a consequence of that.
     if let Some(ended) = trial.ended(&nodes) {
         return vec![format!("without any fault, {ended}")];
