@@ -25,6 +25,7 @@ mod kept_suites;
 mod list;
 mod model;
 mod overview;
+mod private_settings;
 mod profile;
 #[cfg(feature = "developer-tools")]
 mod reference;
@@ -219,7 +220,8 @@ pub fn command() -> clap::Command {
 /// Parses the arguments and carries the command out.
 pub fn main() -> Exit {
     runs::interrupt::stop_ignoring_ctrl_c();
-    let command = help::arrange(Cli::command(), help::Length::asked_by(std::env::args_os()));
+    let command = private_settings::refer_to_environment(Cli::command());
+    let command = help::arrange(command, help::Length::asked_by(std::env::args_os()));
     let exit = match command.try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
         Ok(cli) => carry_out(cli).unwrap_or_else(failure::print),
         // The user asked for help or for the version.

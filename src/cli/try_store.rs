@@ -45,7 +45,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let name = store.display().to_string();
     let vocabulary = super::stores::with_file(suite::vocabulary(), &store, &name)?;
     let mut suite = read(args, &name, &vocabulary)?;
-    let (directory, _lock) = claim(&args.out.join("try"), &suite.system.system)
+    let (directory, _lock) = util::output_folder::create(&args.out)
+        .and_then(|()| claim(&args.out.join("try"), &suite.system.system))
         .map_err(|error| Failure::harness(format!("{error}; choose another place with --out DIR")))?;
     interrupt::watch()?;
     let version = runner().probe(&suite, &name)?;
@@ -137,6 +138,7 @@ fn carry_out(directory: &Path, suite: &suite::Suite) -> std::io::Result<Exit> {
     errors.join().unwrap_or_default().iter().for_each(|line| terminal::note(line));
     let status = child.wait()?;
     drop(registered);
+    runner().scrub(&suite.system, directory)?;
     terminal::print(&format!("\n  logs      {}\n", files::shown(&directory.join("nodes"))));
     let log = directory.join(preflight::LOG);
     if log.metadata().is_ok_and(|log| log.len() > 0) {

@@ -9,6 +9,7 @@ pub mod client;
 pub mod described;
 mod drivers;
 pub mod edit;
+pub mod environment;
 pub mod error;
 pub mod etcd;
 pub mod facts;

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use vocabulary::visible;
 
+use crate::environment;
 use crate::ids::NodeId;
 
 /// How every error of a client program begins that is no answer of the store.
@@ -86,8 +87,9 @@ impl fmt::Display for Obstacle {
     }
 }
 
-/// A text from outside as one short line.
+/// A text from outside as one short line, without the private values of the environment.
 pub fn excerpt(text: &str) -> String {
+    let text = environment::mask(text);
     let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
     let mut characters = lines.flat_map(|line| " ".chars().chain(line.chars())).skip(1);
     let start: String = characters.by_ref().take(EXCERPT).collect();

@@ -1,6 +1,7 @@
 //! What a program on this host prints: its first and last lines for messages, and the log of client programs.
 //!
 //! Invariant: a program never waits for its reader, and however much it prints, memory and log stay bounded.
+//! These programs have the user's environment, so its private values are masked in each line.
 
 use std::collections::VecDeque;
 use std::fs::File;
@@ -11,10 +12,14 @@ use std::time::Duration;
 use parking_lot::{Condvar, Mutex, MutexGuard};
 use vocabulary::visible;
 
+use crate::environment;
+
 /// How many bytes all client programs of a run may write to its log.
 const LOG_LIMIT: usize = 16 << 20;
 /// A longer line is taken in pieces, in bytes.
-const LINE_MAX: u64 = 4096;
+const LINE_MAX: usize = 4096;
+/// How much of a line is masked at once, in bytes. A program may print its whole environment on one line.
+const MASKED_MAX: u64 = 1 << 20;
 /// How many of the last lines are kept.
 const KEPT: usize = 40;
 
@@ -89,9 +94,11 @@ impl Printed {
         std::thread::Builder::new().name("output".to_owned()).spawn(move || {
             let mut output = BufReader::new(output);
             let mut line = Vec::new();
-            while output.by_ref().take(LINE_MAX).read_until(b'\n', &mut line).is_ok_and(|read| read > 0) {
-                each(&line);
-                shared.keep(String::from_utf8_lossy(&line).trim_end());
+            while output.by_ref().take(MASKED_MAX).read_until(b'\n', &mut line).is_ok_and(|read| read > 0) {
+                for piece in environment::secrets().mask(&line).chunks(LINE_MAX) {
+                    each(piece);
+                    shared.keep(String::from_utf8_lossy(piece).trim_end());
+                }
                 line.clear();
             }
             shared.lines().is_complete = true;

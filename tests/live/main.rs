@@ -39,6 +39,7 @@ mod pages;
 mod parts;
 mod points;
 mod profile;
+mod published;
 mod reactions;
 mod recovery;
 mod replay;

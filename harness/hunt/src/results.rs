@@ -70,7 +70,7 @@ impl ResultFile {
     }
 
     fn replace(&mut self, summary: &Summary) -> io::Result<()> {
-        fs::create_dir_all(&self.folder).map_err(|error| named(&self.folder, error))?;
+        util::output_folder::create(&self.folder)?;
         let _lock = lock(&self.folder);
         let file = match self.own_file() {
             Some(file) => file,

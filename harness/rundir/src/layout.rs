@@ -16,7 +16,7 @@ use raftkv::versions::{RELEASE, is_later};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize, Serializer};
 pub use util::files::named;
-use util::{files, shell};
+use util::{files, output_folder, shell};
 
 use crate::plan::Plan;
 use crate::{FaultLine, FaultSpan, RunRecord, Started, StepRecord, TrafficSample};
@@ -46,6 +46,7 @@ impl RunDir {
 
     /// Like [`Self::create`], for a run that must not move `latest`.
     pub fn create_aside(out: &Path, suite: &str, seed: u64) -> io::Result<Self> {
+        output_folder::create(out)?;
         let parent = out.join(suite);
         let stamp = chrono::DateTime::<chrono::Utc>::from(std::time::SystemTime::now())
             .format("%Y%m%dT%H%M%SZ")

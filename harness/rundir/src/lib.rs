@@ -16,6 +16,7 @@ mod recovery;
 pub mod roster;
 mod run_event;
 pub mod saved_cluster;
+pub mod withheld;
 mod writes;
 
 use std::collections::BTreeMap;

@@ -207,6 +207,7 @@ impl Streams {
 
 impl Plan {
     pub fn draw(suite: Suite, command: &str, overrides: &[String], seed: u64) -> Result<Self, Failure> {
+        let overrides = suite.system.as_applied(overrides);
         let streams = Streams::new(seed);
         let mut random = ChaCha12Rng::seed_from_u64(streams.faults);
         let mut in_order = |id: u64, used: &FaultUse| planned(id, used, suite.duration_ns, &mut random);
@@ -235,7 +236,7 @@ impl Plan {
             command: command.to_owned(),
             beside: None,
             file: None,
-            overrides: overrides.to_vec(),
+            overrides,
             suite,
             faults,
             streams,

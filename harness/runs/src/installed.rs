@@ -4,10 +4,12 @@
 //! because CI servers show the former as a test that was skipped.
 
 mod bundle;
+mod carried;
 mod code;
 mod code_files;
 mod fingerprint;
 mod named_files;
+mod private_files;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -54,7 +56,7 @@ impl From<Unavailable> for ProbeError {
 pub(super) struct Builds {
     /// The results of the builds so far, by their folders and commands.
     results: Mutex<BTreeMap<BuildKey, Result<(), ProbeError>>>,
-    lists: bundle::Lists,
+    lists: carried::Lists,
     fingerprints: fingerprint::Fingerprints,
 }
 
@@ -63,6 +65,7 @@ type BuildKey = (PathBuf, Vec<String>);
 impl Runner {
     /// The version of the store of a suite. A failure calls the suite `name`.
     pub(super) fn version(&self, suite: &Suite, name: &str) -> Result<String, Failure> {
+        require_variables(suite, name)?;
         let system = suite.system.build().map_err(|error| Failure::usage(format!("{name}: {error}")))?;
         let found = || {
             suite.system.unpack()?;
@@ -170,6 +173,20 @@ impl Runner {
             std::thread::sleep(Duration::from_millis(5));
         }
     }
+}
+
+/// Fails if a setting refers to a variable that is not set.
+fn require_variables(suite: &Suite, name: &str) -> Result<(), Failure> {
+    let mut missing = suite.system.referenced_variables();
+    missing.retain(|variable| std::env::var(variable).is_err());
+    if missing.is_empty() {
+        return Ok(());
+    }
+    Err(Failure::usage(format!(
+        "{name}: the settings of the store need environment variables that are not set: {}. Export them, or give those \
+         settings other values with --set NAME=VALUE",
+        Vec::from_iter(missing).join(", ")
+    )))
 }
 
 fn unpack_image(file: &Path) -> Result<(), ProbeError> {

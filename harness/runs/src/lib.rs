@@ -26,6 +26,7 @@ pub mod part;
 mod resolved;
 pub mod run_files;
 pub mod run_pool;
+mod scrub;
 mod session;
 mod store_match;
 mod supervision;

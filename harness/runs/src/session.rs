@@ -4,9 +4,10 @@
 //! killed in the middle still leaves a verdict on what it had recorded, and a violation found is never lost to a
 //! failure that came after it.
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
+use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::Path;
 use std::process::{Command, ExitStatus, Stdio};
@@ -27,6 +28,7 @@ use suite::{Suite, SystemUse};
 use util::files::named;
 
 use super::supervision::{Supervision, Supervisor};
+use crate::scrub::Scrub;
 use crate::{RunRequest, Runner, resolved};
 
 const ENVIRONMENT: &str = "env.json";
@@ -63,9 +65,9 @@ pub struct Guests<'a> {
 }
 
 impl Guests<'_> {
-    /// The command as a shell reads it.
+    /// The command as a shell reads it, without the private values of the environment.
     pub(super) fn command_text(&self) -> Option<String> {
-        let words: Vec<String> = self.command.iter().map(util::shell::quote).collect();
+        let words: Vec<String> = self.command.iter().map(|word| util::shell::quote(masked(word))).collect();
         (!words.is_empty()).then(|| words.join(" "))
     }
 
@@ -111,6 +113,10 @@ impl Session<'_> {
         {
             tracing::warn!("the steps of the session are missing from a file: {error}");
         }
+        if let Err(error) = self.scrub(&dir, &mut exit) {
+            exit.failure =
+                Some(format!("do not publish this run, because its secrets could not be removed: {error}"));
+        }
         let mut judgement = judge::judge(&dir, exit, &JudgeLimits::default())?;
         report::timeline::learn(&dir, &judgement);
         if self.supervision.is_some() && judgement.judged.first_violation.is_none() {
@@ -121,6 +127,17 @@ impl Session<'_> {
             judgement.judged.remarks.push(format!("the page could not be written: {error}"));
         }
         Ok(judgement.judged)
+    }
+
+    /// Removes the secrets of the store from all that the recording process has left.
+    fn scrub(&self, dir: &RunDir, exit: &mut RecorderExit) -> io::Result<()> {
+        let scrub = Scrub::new(self.runner, &self.plan.suite.system, dir.path());
+        // The message may quote the log of a node.
+        for message in exit.failure.iter_mut().chain(&mut exit.unavailable) {
+            *message = scrub.mask(message);
+        }
+        self.plan.save_files_to.iter().try_for_each(|saved| scrub.discard_if_affected(saved))?;
+        scrub.clean_run(dir.path())
     }
 
     /// Returns what the run must watch.
@@ -296,6 +313,11 @@ fn has_ordinary_start(plan: &Plan) -> bool {
         && plan.suite.system.program.is_empty()
 }
 
+/// A word of a command line, without the private values of the environment.
+fn masked(word: &OsStr) -> OsString {
+    OsString::from_vec(stores::environment::secrets().mask(word.as_bytes()).into_owned())
+}
+
 fn lost(status: ExitStatus) -> Option<String> {
     if let Some(signal) = status.signal() {
         return Some(format!("the recording process was killed by signal {signal}"));
@@ -328,6 +350,6 @@ fn environment(system_version: &str, fingerprint: &str) -> serde_json::Value {
         "machine": text(kernel.as_ref().map(|kernel| kernel.machine().to_owned())),
         "cpus": std::thread::available_parallelism().map(std::num::NonZero::get).ok(),
         "uid": nix::unistd::getuid().as_raw(),
-        "arguments": std::env::args_os().map(|argument| argument.to_string_lossy().into_owned()).collect::<Vec<_>>(),
+        "arguments": std::env::args_os().map(|argument| masked(&argument).to_string_lossy().into_owned()).collect::<Vec<_>>(),
     })
 }

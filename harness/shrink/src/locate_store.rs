@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use checker::history::visible;
 use episodes::store::Store;
+use rundir::withheld::{Reason, Withheld};
 use stores::described::Description;
 use suite::{Suite, SystemUse};
 use util::exit::Failure;
@@ -24,11 +25,15 @@ impl Recorded {
     /// Points the plan at the store on this machine: at `given`, or else at the recorded one. Returns notes for the user.
     pub fn find_store(&mut self, given: Option<Store>, sets: &[String]) -> Result<Vec<String>, Failure> {
         let bundled = self.dir.file(BUNDLED);
+        let withheld = Withheld::read(&self.dir);
         let system = &mut self.plan.suite.system;
-        let mut notes = match given {
-            Some(_) => Vec::new(),
-            None => find_folder(system, &bundled)?.into_iter().chain(edited_file(system, &bundled)).collect(),
-        };
+        let mut notes = Vec::new();
+        if given.is_none() {
+            notes.extend(find_folder(system, &bundled, &withheld)?);
+            notes.extend(edited_file(system, &bundled));
+            notes.extend(missing_files(system, &withheld));
+        }
+        notes.extend(missing_variables(system, &withheld));
         notes.extend(forget_missing_paths(system, sets));
         if given.is_some() || !sets.is_empty() {
             let store = given.unwrap_or_else(|| Store::new(system));
@@ -48,7 +53,11 @@ impl Recorded {
 }
 
 /// Gives a described store a folder that exists here.
-fn find_folder(system: &mut SystemUse, bundled: &Path) -> Result<Option<String>, Failure> {
+fn find_folder(
+    system: &mut SystemUse,
+    bundled: &Path,
+    withheld: &Withheld,
+) -> Result<Option<String>, Failure> {
     let Some(store) = system.described.as_deref_mut() else { return Ok(None) };
     let name = store.name.clone();
     let recorded = store.folder.clone();
@@ -77,7 +86,9 @@ fn find_folder(system: &mut SystemUse, bundled: &Path) -> Result<Option<String>,
         }
         return Ok(Some(note));
     }
-    if has_store(bundled, &store.name) {
+    // The plan has the keys of a store file that was withheld.
+    if has_store(bundled, &store.name) || (!withheld.files.is_empty() && fs::create_dir_all(bundled).is_ok())
+    {
         make_programs_executable(bundled);
         move_to(store, bundled);
         rebase_paths(system, &recorded, bundled);
@@ -94,6 +105,35 @@ fn find_folder(system: &mut SystemUse, bundled: &Path) -> Result<Option<String>,
     };
     *store = shipped;
     Ok(Some(format!("another release has recorded this run. This uses the {name} of this release")))
+}
+
+/// Names each file that the recorded run had, and that the store lacks here.
+fn missing_files(system: &SystemUse, withheld: &Withheld) -> Vec<String> {
+    let Some(store) = system.described.as_deref() else { return Vec::new() };
+    let put = if store.build.is_empty() { "Put" } else { "Unless `build` makes it, put" };
+    let missing = withheld.files.iter().filter(|(file, _)| !store.folder.join(file).exists());
+    let note = |(file, reason): (&String, &Reason)| {
+        format!(
+            "{} is missing here. The run has no copy, because {}. {put} it at {}, or name your store file with --store FILE",
+            visible(file),
+            reason.words(),
+            shell::near(&store.folder.join(file))
+        )
+    };
+    missing.map(note).collect()
+}
+
+/// Names each variable that the recorded run had, and that is not set here. One that a setting needs is an error later on.
+fn missing_variables(system: &SystemUse, withheld: &Withheld) -> Vec<String> {
+    let of_settings = system.referenced_variables();
+    let missing = withheld.variables.difference(&of_settings).filter(|name| std::env::var_os(name).is_none());
+    let note = |name: &String| {
+        format!(
+            "the variable {} is not set here. The store names it, and the recorded run had it. Export it if the store needs it",
+            visible(name)
+        )
+    };
+    missing.map(note).collect()
 }
 
 /// The plan has the store file as it was read, so a fix in that file would go untested without this note.

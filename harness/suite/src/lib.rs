@@ -23,6 +23,7 @@ mod registries;
 pub mod scenario;
 mod schema;
 mod settings;
+mod variables;
 pub mod write;
 mod writes;
 

@@ -14,7 +14,7 @@ use report::{Style, terminal};
 use runs::part::Part;
 use suite::Language;
 use util::exit::{Exit, Failure};
-use util::{files, stdout};
+use util::stdout;
 
 /// The options that say what to measure. Saved profiles have answered that already.
 const MEASURING: [&str; 16] = [
@@ -138,12 +138,8 @@ impl Args {
     }
 
     fn make_out(&self) -> Result<(), Failure> {
-        std::fs::create_dir_all(&self.out).map_err(|error| {
-            Failure::harness(format!(
-                "{}; choose another place with --out DIR",
-                files::named(&self.out, error)
-            ))
-        })
+        util::output_folder::create(&self.out)
+            .map_err(|error| Failure::harness(format!("{error}; choose another place with --out DIR")))
     }
 }
 

@@ -120,7 +120,8 @@ pub(super) fn save(out: &Path, tally: &KeptTally) {
     let mut document = serde_json::json!(tally);
     document["format"] = TALLY_FORMAT.into();
     let text = format!("{document:#}\n");
-    if let Err(error) = fs::create_dir_all(out).and_then(|()| files::replace(&file, text.as_bytes())) {
+    if let Err(error) = util::output_folder::create(out).and_then(|()| files::replace(&file, text.as_bytes()))
+    {
         note(&format!("warning: `summary` will not list the kept suites: {error}"));
     }
 }

@@ -193,10 +193,8 @@ impl PartFile {
             kept_suites: KeptTally::default(),
         };
         let earlier = RunPart::read(&result.file).ok();
-        fs::create_dir_all(&args.out).map_err(|error| {
-            let error = files::named(&args.out, error);
-            Failure::harness(format!("{error}; choose another place with --out DIR"))
-        })?;
+        util::output_folder::create(&args.out)
+            .map_err(|error| Failure::harness(format!("{error}; choose another place with --out DIR")))?;
         // On a full disk, the earlier result can still be removed.
         result.write().inspect_err(|_| drop(fs::remove_file(&result.file)))?;
         Ok(Self { result: Mutex::new(result), earlier })

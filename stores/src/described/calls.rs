@@ -550,7 +550,7 @@ pub(super) fn said(answer: &StoreAnswer) -> String {
 
 /// The first line, cut to a readable length.
 fn short(text: &str) -> String {
-    text.trim().lines().next().unwrap_or_default().chars().take(120).collect()
+    crate::environment::mask(text.trim().lines().next().unwrap_or_default()).chars().take(120).collect()
 }
 
 #[cfg(test)]

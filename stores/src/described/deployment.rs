@@ -100,6 +100,7 @@ impl Description {
             .filter_map(|setting| Some((setting.name.clone(), setting.values.first()?.clone())));
         let values = defaults
             .chain(chosen.iter().cloned())
+            .map(|(name, value)| (name, crate::environment::expand(&value).into_owned()))
             .chain([("folder".to_owned(), self.folder.display().to_string())])
             .collect();
         self.parts()

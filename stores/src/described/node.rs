@@ -24,6 +24,7 @@ use super::{Description, MemberList, MemberScope, launch};
 use crate::action::ActionCall;
 use crate::client::Client;
 use crate::edit::FileEdit;
+use crate::environment;
 use crate::error::ControlError;
 use crate::facts::{Consistency, StoreFacts};
 use crate::ids::{BoxFuture, NodeId};
@@ -71,6 +72,7 @@ impl Described {
             }
             settings.insert(name.clone(), value.clone());
         }
+        settings.values_mut().for_each(|value| *value = environment::expand(value).into_owned());
         let capabilities = description.capabilities();
         let tls = Arc::<Tls>::default();
         let maelstrom =

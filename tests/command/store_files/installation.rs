@@ -25,7 +25,7 @@ fn a_store_file_and_a_suite_are_told_apart() {
     for line in ["try plan.yaml", "run kill --store plan.yaml"] {
         place.typed(line).exits(64).complains("plan.yaml is a suite").complains("raftcheck run plan.yaml");
     }
-    place.typed("try store.yaml --out node.py").exits(70).complains("node.py/try/twin");
+    place.typed("try store.yaml --out node.py").exits(70).complains("node.py: this is no directory");
 }
 
 #[test]

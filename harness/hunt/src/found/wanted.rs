@@ -66,7 +66,7 @@ impl Wanted {
         let names = sets.iter().filter_map(|set| Some(set.split_once('=')?.0));
         let changed = names.filter(|name| has_other_preset || in_force.get(*name) != defaults.get(*name));
         Self {
-            key: key(&system.system, suite, sets),
+            key: key(&system.system, suite, &system.as_applied(sets)),
             store: system.system.clone(),
             store_folder: system.described.as_ref().map(|store| store.folder.clone()),
             suite: suite.map(as_in_folder_name),

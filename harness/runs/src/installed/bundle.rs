@@ -1,65 +1,44 @@
-//! Puts the store file, and the small files that it needs, into the folder `store` of a run directory. So the run can travel.
+//! Finds the small files that a store needs beside its store file. `carried` copies the public ones into a run directory.
 //!
 //! Invariant: only files that the store names are taken, and those that they import. Hidden files, private keys and links that leave
-//! the folder never are, because run directories get published.
+//! the folder never are. The result depends neither on git nor on permissions, because it is a part of the fingerprint.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
 use std::path::{Component, Path, PathBuf};
-use std::sync::Arc;
-use std::{fs, io};
 
-use parking_lot::Mutex;
-use rundir::layout::RunDir;
+use rundir::withheld::Reason;
 use serde_json::Value;
 use stores::described::Description;
+use stores::environment;
 use suite::SystemUse;
 
-use crate::Runner;
-
-const FOLDER: &str = "store";
 const FILE_BYTES_MAX: u64 = 256 << 10;
 /// A folder with more files, or more bytes, is installed and not written by hand.
 const FILES_MAX: usize = 64;
 const BYTES_MAX: u64 = 1 << 20;
 
-/// The files of each store so far, by its folder and its name. They are named from the folder on.
-#[derive(Debug, Default)]
-pub(super) struct Lists(Mutex<BTreeMap<(PathBuf, String), Arc<Files>>>);
-
 type Files = BTreeSet<PathBuf>;
 
-impl Runner {
-    /// Copies the files of a described store into a run directory, unless it has a copy already. A failure is
-    /// only logged, because the run is useful without the copy.
-    pub fn carry_store(&self, system: &SystemUse, dir: &RunDir) {
-        let Some(store) = system.described.as_deref() else { return };
-        if dir.file(FOLDER).exists() {
-            return;
-        }
-        let mut lists = self.builds.lists.0.lock();
-        let key = (store.folder.clone(), store.name.clone());
-        let files = Arc::clone(lists.entry(key).or_insert_with(|| Arc::new(needed(store, system))));
-        drop(lists);
-        let copy = |file: &PathBuf| -> io::Result<()> {
-            let to = dir.file(FOLDER).join(file);
-            to.parent().map_or(Ok(()), fs::create_dir_all)?;
-            fs::copy(store.folder.join(file), to).map(drop)
-        };
-        if let Err(error) = files.iter().try_for_each(copy) {
-            tracing::info!("{} has no whole copy of its store: {error}", dir.path().display());
-        }
-    }
+/// The files of a store, by their paths from its folder.
+#[derive(Debug, Default)]
+pub(super) struct Bundle {
+    pub(super) files: Files,
+    /// The other files and folders that it names.
+    pub(super) left_out: BTreeMap<PathBuf, Reason>,
 }
 
 /// The store file, the small files that it names, and those that they import.
-pub(super) fn needed(store: &Description, system: &SystemUse) -> Files {
+pub(super) fn needed(store: &Description, system: &SystemUse) -> Bundle {
     let word = system.word_and_vocabulary().0;
     let path = Path::new(&word);
     let own = if path.is_absolute() { path.file_name() } else { None };
     let Some(own) = own else {
-        return suite::shipped::files(&store.name).map(|(name, _)| name.into()).collect();
+        let files = suite::shipped::files(&store.name).map(|(name, _)| name.into()).collect();
+        return Bundle { files, ..Bundle::default() };
     };
-    let mut packing = Packing { folder: &store.folder, files: [own.into()].into(), bytes: 0 };
+    let mut packing =
+        Packing { folder: &store.folder, files: [own.into()].into(), left_out: BTreeMap::new(), bytes: 0 };
     let mut is_module = false;
     for word in &words_of_store(store, system) {
         let below = word
@@ -72,7 +51,7 @@ pub(super) fn needed(store: &Description, system: &SystemUse) -> Files {
         }
         is_module = word == "-m";
     }
-    packing.files
+    Bundle { files: packing.files, left_out: packing.left_out }
 }
 
 /// The words of a store file and of its chosen settings. Any of them may name a file.
@@ -80,6 +59,7 @@ pub(super) fn words_of_store(store: &Description, system: &SystemUse) -> Vec<Str
     let mut texts: Vec<String> = system.options().rules.into_iter().map(|(_, value)| value).collect();
     collect_texts(serde_json::json!(store), &mut texts);
     let is_separator = |sign: char| sign.is_whitespace() || "\"'=:,;()".contains(sign);
+    let texts = Vec::from_iter(texts.iter().map(|text| environment::expand(text)));
     texts.iter().flat_map(|text| text.split(is_separator)).map(str::to_owned).collect()
 }
 
@@ -103,23 +83,30 @@ pub(super) fn words(line: &str) -> impl Iterator<Item = &str> {
 struct Packing<'a> {
     folder: &'a Path,
     files: Files,
+    left_out: BTreeMap<PathBuf, Reason>,
     bytes: u64,
 }
 
 impl Packing<'_> {
     /// Takes a small file, and what it imports.
     fn add(&mut self, file: &Path) {
-        let Some(file) = self.inside(file).filter(|file| !self.files.contains(file)) else { return };
+        let Some(file) = self.inside(file) else { return self.leave_out(file, Reason::Location) };
+        if self.files.contains(&file) {
+            return;
+        }
         let path = self.folder.join(&file);
         let is_small = |about: &fs::Metadata| {
             about.is_file() && about.len() <= FILE_BYTES_MAX.min(BYTES_MAX - self.bytes)
         };
         let Some(bytes) = path.metadata().ok().filter(is_small).and_then(|_| fs::read(&path).ok()) else {
-            return;
+            return self.leave_out(&file, Reason::Size);
         };
         let text = String::from_utf8_lossy(&bytes);
-        if text.contains("PRIVATE KEY-----") || self.files.len() >= FILES_MAX {
-            return;
+        if text.contains("PRIVATE KEY-----") {
+            return self.leave_out(&file, Reason::PrivateKey);
+        }
+        if self.files.len() >= FILES_MAX {
+            return self.leave_out(&file, Reason::Size);
         }
         self.bytes = BYTES_MAX.min(self.bytes + bytes.len() as u64);
         self.files.insert(file.clone());
@@ -138,6 +125,14 @@ impl Packing<'_> {
         }
     }
 
+    /// Notes a file that is not taken. Most words of a store name no file, and an absolute path belongs to the host.
+    fn leave_out(&mut self, file: &Path, reason: Reason) {
+        let file: PathBuf = file.components().filter(|part| *part != Component::CurDir).collect();
+        if file.is_relative() && self.folder.join(&file).is_file() && !self.files.contains(&file) {
+            self.left_out.insert(file, reason);
+        }
+    }
+
     /// Takes `name.ENDING`, or the package of that name.
     fn add_module(&mut self, beside: &Path, name: &str, ending: &str) {
         self.add(&beside.join(format!("{name}.{ending}")));
@@ -151,7 +146,17 @@ impl Packing<'_> {
     /// Takes a file, or the files of a small folder.
     fn add_all(&mut self, path: &Path) {
         self.add(path);
-        self.below(path).iter().for_each(|file| self.add(file));
+        let files = self.below(path);
+        files.iter().for_each(|file| self.add(file));
+        let entries = fs::read_dir(self.folder.join(path)).into_iter().flatten().flatten();
+        let entries = Vec::from_iter(entries.map(|entry| path.join(entry.file_name())));
+        if !files.is_empty() {
+            let refused = Vec::from_iter(entries.iter().filter(|entry| self.inside(entry).is_none()));
+            refused.into_iter().for_each(|entry| self.leave_out(entry, Reason::Location));
+        } else if !entries.is_empty() && path.file_name().is_some() {
+            let reason = if self.inside(path).is_some() { Reason::Size } else { Reason::Location };
+            self.left_out.insert(path.to_owned(), reason);
+        }
     }
 
     /// The files below a folder. None if it has too many.
@@ -219,6 +224,15 @@ mod tests {
         let text = "version: 1\nname: s\nsystem: { use: ./kv.yaml }\nsteps: [kill: n1]\n";
         let system = suite::read("s.yaml", text.as_bytes(), &[], &vocabulary).unwrap().system;
         let carried = ["conf/a.conf", "helper.py", "kv.yaml", "node.py", "pkg/log.py"];
-        assert_eq!(needed(&store, &system), carried.map(PathBuf::from).into());
+        let bundle = needed(&store, &system);
+        assert_eq!(bundle.files, carried.map(PathBuf::from).into());
+        let left_out = [
+            (".env", Reason::Location),
+            ("big.jar", Reason::Size),
+            ("conf/server.key", Reason::PrivateKey),
+            ("link", Reason::Location),
+            ("venv/bin/kv", Reason::Location),
+        ];
+        assert_eq!(bundle.left_out, left_out.map(|(file, reason)| (file.into(), reason)).into());
     }
 }

@@ -10,13 +10,24 @@ use std::path::{Path, PathBuf};
 
 use crc32fast::Hasher;
 use stores::described::Description;
+use stores::environment;
 use suite::SystemUse;
 
 use super::bundle;
 
 pub(super) fn configuration(system: &SystemUse) -> String {
     let name = system.described.as_ref().map_or(&system.system, |store| &store.name);
-    serde_json::json!([name, system.rules, system.settings]).to_string()
+    let mut rules = system.rules.clone();
+    // Another value of a variable makes another store.
+    if let (Some(rules), Some(store)) = (&mut rules, &system.described) {
+        for setting in &store.settings {
+            let Some(value) = rules.set.get(&setting.name).or(setting.values.first()) else { continue };
+            if environment::referenced(value).next().is_some() {
+                rules.set.insert(setting.name.clone(), environment::expand(value).into_owned());
+            }
+        }
+    }
+    serde_json::json!([name, rules, system.settings]).to_string()
 }
 
 /// `is_output` leaves out a file that the nodes write, such as their pid file.
@@ -41,7 +52,7 @@ pub(super) fn checksum_of_store(system: &SystemUse, is_output: &dyn Fn(&Path) ->
 
 fn files_of(store: &Description, system: &SystemUse) -> BTreeSet<PathBuf> {
     let mut files = BTreeSet::new();
-    for source in bundle::needed(store, system) {
+    for source in bundle::needed(store, system).files {
         let source = store.folder.join(source);
         files.extend(named_in(&source, &store.folder));
         files.insert(source);

@@ -261,6 +261,11 @@ fn rule(
     out: &mut Diagnostics,
 ) {
     let RuleText { name, value, .. } = *text;
+    // Only a setting that takes any text can be a secret, and so keeps its references to the environment.
+    let is_open =
+        rule_book.rules.iter().any(|rule| rule.name == name && rule.form == stores::described::ANY_TEXT);
+    let expanded = stores::environment::expand(value);
+    let value = if is_open { value } else { &expanded };
     if name == "preset" {
         let presets: Vec<&str> = rule_book.presets.iter().map(|(preset, _)| preset.as_str()).collect();
         if presets.contains(&value) {
@@ -282,11 +287,7 @@ fn rule(
             let is_path = known.values.is_empty()
                 && text.value_place.origin != SourceText::File
                 && (value.starts_with("./") || value.starts_with("../"));
-            let path = if is_path && known.form == stores::described::ANY_TEXT {
-                std::path::absolute(value).ok()
-            } else {
-                None
-            };
+            let path = if is_path && is_open { std::path::absolute(value).ok() } else { None };
             rules.set.insert(
                 name.to_owned(),
                 path.map_or_else(|| value.to_owned(), |path| path.display().to_string()),
