@@ -15,7 +15,7 @@ jobs:
     timeout-minutes: 60
     # The script installs Debian's packages. The tests need namespaces, ptrace and /dev/fuse, which only a privileged container has.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v6

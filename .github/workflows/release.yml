@@ -15,7 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
         with: { persist-credentials: false }
-      - run: rustup toolchain install 1.95 --profile minimal --no-self-update && rustup default 1.95
+      - run: rustup toolchain install 1.100 --profile minimal --no-self-update && rustup default 1.100
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: packaging/build target/packages
       - name: The tag is the version of the program

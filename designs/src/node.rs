@@ -255,7 +255,7 @@ pub(crate) fn spawn(task: impl Future<Output = ()> + 'static) {
 }
 
 pub(crate) fn encode(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_stdvec(value).expect("a value always encodes into memory")
+    postcard::to_vec(value).expect("a value always encodes into memory")
 }
 
 pub(crate) fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {

@@ -173,7 +173,7 @@ fn failed(what: &str, path: &Path) -> impl FnOnce(io::Error) -> String {
 }
 
 fn frame(record: &Record) -> Vec<u8> {
-    let payload = postcard::to_allocvec(record).expect("a record always encodes into memory");
+    let payload = postcard::to_vec(record).expect("a record always encodes into memory");
     let mut frame = (payload.len() as u32).to_le_bytes().to_vec();
     frame.extend(crc32fast::hash(&payload).to_le_bytes());
     frame.extend(payload);

@@ -65,7 +65,7 @@ impl Session {
         match self.reply {
             CommandReply::Done => digest.end(),
             ref reply => {
-                let bytes = postcard::to_stdvec(reply).expect("a reply always encodes into memory");
+                let bytes = postcard::to_vec(reply).expect("a reply always encodes into memory");
                 digest.bytes(&bytes).end()
             }
         }

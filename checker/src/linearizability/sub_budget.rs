@@ -10,7 +10,7 @@ pub(super) fn with_sub_budget<R>(budget: &Budget<'_>, looks: u64, work: impl FnO
     let left = AtomicU64::new(looks);
     let expired = || {
         let spent =
-            left.fetch_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1)).is_err();
+            left.try_update(Ordering::Relaxed, Ordering::Relaxed, |left| left.checked_sub(1)).is_err();
         spent || (budget.expired)()
     };
     work(&Budget { expired: &expired, memory_bytes: budget.memory_bytes })

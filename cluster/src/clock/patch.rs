@@ -249,7 +249,7 @@ pub(super) fn vdso_address(pid: i32) -> Option<u64> {
         word.copy_from_slice(&pair[at..at + 8]);
         u64::from_le_bytes(word)
     };
-    let pairs = vector.chunks_exact(16);
+    let pairs = vector.as_chunks::<16>().0.iter();
     pairs
         .map(|pair| (word(pair, 0), word(pair, 8)))
         .find(|(key, _)| *key == libc::AT_SYSINFO_EHDR)

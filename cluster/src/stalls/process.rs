@@ -212,7 +212,7 @@ pub(super) fn is_own_program(file: FileId) -> bool {
 fn loaded(thread: i32) -> Option<(FileId, u64)> {
     let vector = fs::read(format!("/proc/{thread}/auxv")).ok()?;
     let words: Vec<u64> = vector.as_chunks().0.iter().map(|word| u64::from_ne_bytes(*word)).collect();
-    let entry = words.chunks_exact(2).find(|pair| pair[0] == libc::AT_ENTRY)?[1];
+    let entry = words.as_chunks::<2>().0.iter().find(|pair| pair[0] == libc::AT_ENTRY)?[1];
     Some((file_id(&format!("/proc/{thread}/exe"))?, entry))
 }
 

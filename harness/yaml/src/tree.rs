@@ -125,10 +125,15 @@ impl<'s> Builder<'s, '_> {
     fn event(&mut self) -> Result<(Event<'s>, Span), Stop> {
         loop {
             match self.parser.next() {
-                Some(Ok((Event::StreamStart | Event::Comment(..) | Event::Anchor(..), _))) => {}
+                Some(Ok((Event::StreamStart { .. } | Event::Comment { .. } | Event::Anchor { .. }, _))) => {}
                 Some(Ok(found)) => return Ok(found),
                 Some(Err(error)) => return Err(self.syntax(&error)),
-                None => return Ok((Event::StreamEnd, Span::default())),
+                None => {
+                    let end = self.visible(self.source.len());
+                    return Err(Box::new(
+                        Diagnostic::new(end, "this is not YAML").label("the file ends too early"),
+                    ));
+                }
             }
         }
     }
@@ -162,20 +167,20 @@ impl<'s> Builder<'s, '_> {
 
     fn document(&mut self) -> Result<Option<YamlNode>, Stop> {
         match self.event()?.0 {
-            Event::StreamEnd => {
+            Event::StreamEnd { .. } => {
                 return Err(Box::new(
                     Diagnostic::new(SourceSpan::file(0..0), "the suite file is empty")
                         .help("a suite begins with `version: 1` and `name:`"),
                 ));
             }
-            Event::DocumentStart(..) => {}
+            Event::DocumentStart { .. } => {}
             other => unreachable!("a stream consists of documents, not of {other:?}"),
         }
         let first = self.event()?;
         let node = self.node(first, 0)?;
         self.event()?;
         let (next, span) = self.event()?;
-        if !matches!(next, Event::StreamEnd) {
+        if !matches!(next, Event::StreamEnd { .. }) {
             let place = self.visible(self.bytes(&span).start);
             let stop = Diagnostic::new(place, "a second document begins here");
             return Err(Box::new(stop.label("a file holds one suite")));
@@ -193,10 +198,9 @@ impl<'s> Builder<'s, '_> {
             )));
         }
         let (anchor, tag) = match &event {
-            Event::Scalar(_, _, anchor, tag) => (*anchor, tag.is_some()),
-            Event::SequenceStart(_, anchor, tag) | Event::MappingStart(_, anchor, tag) => {
-                (*anchor, tag.is_some())
-            }
+            Event::Scalar { anchor_id, tag, .. }
+            | Event::SequenceStart { anchor_id, tag, .. }
+            | Event::MappingStart { anchor_id, tag, .. } => (*anchor_id, tag.is_some()),
             _ => (0, false),
         };
         if tag {
@@ -204,15 +208,15 @@ impl<'s> Builder<'s, '_> {
             self.out.push(Diagnostic::new(tag, "a suite has no tags").label("remove this"));
         }
         let node = match event {
-            Event::Scalar(text, style, ..) => {
-                if style == ScalarStyle::Plain {
+            Event::Scalar { value, style, .. } => {
+                if matches!(style, ScalarStyle::Plain { .. }) {
                     comments::warn_if_cut(self.source, self.bytes(&span), &self.key, self.out);
                 }
-                scalar(place, &text, style)
+                scalar(place, &value, style)
             }
-            Event::SequenceStart(..) => self.list(place, depth)?,
-            Event::MappingStart(..) => self.map(place, depth)?,
-            Event::Alias(anchor) => return self.alias(anchor, place),
+            Event::SequenceStart { .. } => self.list(place, depth)?,
+            Event::MappingStart { .. } => self.map(place, depth)?,
+            Event::Alias { anchor_id, .. } => return self.alias(anchor_id, place),
             _ => {
                 let message = "this is not YAML: a value was expected here";
                 return Err(Box::new(Diagnostic::new(place, message.to_owned())));
@@ -228,7 +232,7 @@ impl<'s> Builder<'s, '_> {
         let mut items = Vec::new();
         loop {
             let (event, span) = self.event()?;
-            if matches!(event, Event::SequenceEnd) {
+            if matches!(event, Event::SequenceEnd { .. }) {
                 place = self.first_line(place, &span, items.first().map(|node: &YamlNode| &node.place));
                 return Ok(YamlNode { place, value: YamlValue::List(items) });
             }
@@ -241,11 +245,11 @@ impl<'s> Builder<'s, '_> {
         let mut merges = Vec::new();
         loop {
             let (event, span) = self.event()?;
-            if matches!(event, Event::MappingEnd) {
+            if matches!(event, Event::MappingEnd { .. }) {
                 place = self.first_line(place, &span, entries.first().map(|entry| &entry.key_place));
                 break;
             }
-            let merge = matches!(&event, Event::Scalar(text, ScalarStyle::Plain, ..) if text == "<<");
+            let merge = matches!(&event, Event::Scalar { value, style: ScalarStyle::Plain { .. }, .. } if value == "<<");
             let key = self.node((event, span), depth + 1)?;
             if let YamlValue::Scalar(name) = &key.value {
                 self.key.clone_from(&name.text);
@@ -353,8 +357,10 @@ impl<'s> Builder<'s, '_> {
 
 fn scalar(place: SourceSpan, text: &str, style: ScalarStyle) -> YamlNode {
     let value = match style {
-        ScalarStyle::Plain if matches!(text, "" | "~" | "null") => YamlValue::Null,
-        ScalarStyle::Plain => YamlValue::Scalar(YamlScalar { text: text.to_owned(), style: Quoting::Plain }),
+        ScalarStyle::Plain { .. } if matches!(text, "" | "~" | "null") => YamlValue::Null,
+        ScalarStyle::Plain { .. } => {
+            YamlValue::Scalar(YamlScalar { text: text.to_owned(), style: Quoting::Plain })
+        }
         _ => YamlValue::Scalar(YamlScalar { text: text.to_owned(), style: Quoting::Quoted }),
     };
     YamlNode { place, value }

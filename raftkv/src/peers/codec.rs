@@ -94,7 +94,7 @@ pub enum FrameError {
 pub fn encode<T: Serialize>(value: &T, out: &mut Vec<u8>) {
     let start = out.len();
     out.extend_from_slice(&[0; HEADER]);
-    *out = postcard::to_extend(value, std::mem::take(out)).expect("a message always encodes into memory");
+    postcard::to_extend(value, out).expect("a message always encodes into memory");
     let header = header(&out[start + HEADER..]);
     out[start..start + HEADER].copy_from_slice(&header);
 }

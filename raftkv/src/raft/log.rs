@@ -489,7 +489,7 @@ mod tests {
     #[test]
     fn a_command_survives_postcard() {
         let entry = Entry { index: 3, term: 2, payload: Payload::Command(b"\x00\xffx".as_slice().into()) };
-        let bytes = postcard::to_stdvec(&entry).unwrap();
+        let bytes = postcard::to_vec(&entry).unwrap();
         assert_eq!(postcard::from_bytes::<Entry>(&bytes).unwrap(), entry);
     }
 }

@@ -43,7 +43,7 @@ impl Snapshot {
     fn new(take: &SnapshotRequest, mut state: AppliedState) -> Option<Self> {
         state.extend(take.beyond.iter().map(EntryMark::from));
         let header: Header = (take.last, take.configuration.clone());
-        let header = postcard::to_stdvec(&header).ok()?;
+        let header = postcard::to_vec(&header).ok()?;
         let mut bytes = (header.len() as u64).to_le_bytes().to_vec();
         bytes.extend(header);
         let words = state.iter().flat_map(|&EntryMark(index, term, hash)| [index, term, hash]);

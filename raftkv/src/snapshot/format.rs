@@ -75,7 +75,7 @@ impl<W: Write> BlockWriter<W> {
 }
 
 fn encode<T: Serialize>(value: &T, buffer: &mut Vec<u8>) {
-    *buffer = postcard::to_extend(value, std::mem::take(buffer)).expect("a value always encodes into memory");
+    postcard::to_extend(value, buffer).expect("a value always encodes into memory");
 }
 
 /// Writes a snapshot; its checksum and size. `wrote` is called after every block.

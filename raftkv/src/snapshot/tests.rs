@@ -287,7 +287,7 @@ fn a_snapshot_of_a_newer_release_is_neither_damaged_nor_passed_over() {
     let dir = TempDir::new().unwrap();
     let mut directory = Directory::open(dir.path(), &Rules::default()).unwrap();
     directory.write(take(1001, SnapshotSessions::Kept), state("a").frozen()).unwrap();
-    let header = postcard::to_stdvec(&(2u32, "whatever comes then")).unwrap();
+    let header = postcard::to_vec(&(2u32, "whatever comes then")).unwrap();
     let block = [&(header.len() as u32).to_le_bytes()[..], &crc32fast::hash(&header).to_le_bytes(), &header];
     for magic in [b"RAFTKVS1", b"RAFTKVS2"] {
         let newer = dir.path().join(format!("{:020}-{:020}.snap", 2000, 2));

@@ -140,7 +140,7 @@ pub struct Proposal {
 impl Proposal {
     /// The bytes that go into the log.
     pub fn encode(&self) -> Vec<u8> {
-        postcard::to_stdvec(self).expect("a command always encodes into memory")
+        postcard::to_vec(self).expect("a command always encodes into memory")
     }
 
     /// The command in these bytes of the log, if they are one.

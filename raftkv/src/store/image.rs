@@ -145,10 +145,7 @@ impl Store {
     pub fn encode(&self) -> Vec<u8> {
         let mut bytes = MAGIC.to_vec();
         bytes.push(VERSION);
-        let mut add = |piece: &Piece<'_>| {
-            bytes = postcard::to_extend(piece, std::mem::take(&mut bytes))?;
-            Ok::<(), postcard::Error>(())
-        };
+        let mut add = |piece: &Piece<'_>| postcard::to_extend(piece, &mut bytes);
         self.frozen().into_pieces(&mut add).expect("a state always encodes into memory");
         bytes
     }

@@ -64,8 +64,7 @@ pub(super) fn format_of(payload: &[u8]) -> Option<u32> {
 
 /// Appends a record to a frame's payload.
 pub(super) fn encode(record: &WalRecord<'_>, buffer: &mut Vec<u8>) {
-    let bytes = std::mem::take(buffer);
-    *buffer = postcard::to_extend(record, bytes).expect("a record always encodes into memory");
+    postcard::to_extend(record, buffer).expect("a record always encodes into memory");
 }
 
 /// Reads the records of a payload. `None` if they do not fill it exactly.

@@ -419,7 +419,7 @@ fn bytes_behind_the_end_of_the_log_are_a_torn_tail() {
 
 /// A frame of the format after this one: the beginning that every release keeps, and then what only that one knows.
 fn start_of_tomorrow() -> Vec<u8> {
-    let mut payload = postcard::to_stdvec(&(0u32, FORMAT + 1, 1u64)).unwrap();
+    let mut payload = postcard::to_vec(&(0u32, FORMAT + 1, 1u64)).unwrap();
     payload.extend([0xee; 40]);
     frame_of(&payload, 1)
 }

@@ -60,7 +60,7 @@ fn seeds(target: &str) -> Vec<Vec<u8>> {
             let mut stream = vec![0];
             messages().iter().for_each(|message| codec::encode(message, &mut stream));
             let payloads = messages().into_iter().map(|message| {
-                let payload = postcard::to_stdvec(&message).unwrap();
+                let payload = postcard::to_vec(&message).unwrap();
                 [&[1], &payload[..]].concat()
             });
             payloads.chain([stream]).collect()
@@ -72,7 +72,7 @@ fn seeds(target: &str) -> Vec<Vec<u8>> {
                 script.extend([0, 0, 200, 1]);
                 script.extend([0, 3, 1, 1, 1]);
                 script.extend([0, 9, 2]);
-                script.extend(postcard::to_stdvec(&message).unwrap());
+                script.extend(postcard::to_vec(&message).unwrap());
                 script.extend([10, 1]);
             }
             script.extend([1, 1, 3, 9, 1, 1]);
@@ -124,9 +124,9 @@ fn snapshot_blocks() -> Vec<Vec<u8>> {
         store.apply(1 + index as u64, &Proposal { stamp_ms: 1, session, command }.encode());
     }
     // See `snapshot/format.rs`: format 1, the entry that it covers, no configuration; the pieces; how many these are.
-    let header = postcard::to_stdvec(&(1_u32, (3_u64, 1_u64), None::<()>)).unwrap();
+    let header = postcard::to_vec(&(1_u32, (3_u64, 1_u64), None::<()>)).unwrap();
     let pieces = store.encode()[4..].to_vec();
-    let end = postcard::to_stdvec(&(store.keys() as u64 + 2)).unwrap();
+    let end = postcard::to_vec(&(store.keys() as u64 + 2)).unwrap();
     vec![header, pieces, end]
 }
 

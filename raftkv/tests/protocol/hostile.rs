@@ -25,7 +25,7 @@ fn configuration() -> impl Strategy<Value = Configuration> {
     let nodes = || proptest::collection::vec(node(), 0..4);
     (nodes(), nodes(), nodes(), nodes()).prop_map(|(voters, outgoing, learners, witnesses)| {
         let addresses = std::collections::BTreeMap::<NodeId, String>::new();
-        let bytes = postcard::to_stdvec(&(voters, outgoing, learners, witnesses, addresses)).unwrap();
+        let bytes = postcard::to_vec(&(voters, outgoing, learners, witnesses, addresses)).unwrap();
         postcard::from_bytes(&bytes).unwrap()
     })
 }
@@ -191,14 +191,14 @@ proptest! {
     #[test]
     fn arbitrary_bytes_are_a_message_or_an_error(bytes in proptest::collection::vec(any::<u8>(), 0..64)) {
         if let Ok(message) = postcard::from_bytes::<Message>(&bytes) {
-            let again = postcard::to_stdvec(&message).unwrap();
+            let again = postcard::to_vec(&message).unwrap();
             prop_assert_eq!(postcard::from_bytes::<Message>(&again).unwrap(), message);
         }
     }
 
     #[test]
     fn a_message_survives_postcard(message in message()) {
-        let bytes = postcard::to_stdvec(&message).unwrap();
+        let bytes = postcard::to_vec(&message).unwrap();
         prop_assert_eq!(postcard::from_bytes::<Message>(&bytes).unwrap(), message);
     }
 }

@@ -121,7 +121,7 @@ fn python(lines: &[&str], start: usize) -> Option<Trace> {
 /// A panic that a deferred function has recovered and logged. The frames above that of `panic` belong to the handler.
 fn go(lines: &[&str], start: usize) -> Option<Trace> {
     // Go prints two lines for each frame: the function, and its file after a tab.
-    let calls = lines[start + 1..].chunks_exact(2).take_while(|call| call[1].starts_with('\t'));
+    let calls = lines[start + 1..].as_chunks::<2>().0.iter().take_while(|call| call[1].starts_with('\t'));
     let frames = &lines[start + 1..][..2 * calls.count()];
     let panic = frames.iter().rposition(|line| line.starts_with("panic("))?;
     let mut above = lines[start.saturating_sub(MESSAGE_LINES_MAX)..start].iter().rev();

@@ -69,7 +69,7 @@ pub(super) async fn serve<T: From<GuestEvent> + Send + 'static>(
     listener: UnixListener,
     events: UnboundedSender<T>,
 ) {
-    for connection in 0.. {
+    for connection in 0..u64::MAX {
         let stream = match listener.accept().await {
             Ok((stream, _)) => stream,
             Err(error) => {
