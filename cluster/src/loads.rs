@@ -19,9 +19,9 @@ use std::time::{Duration, Instant};
 use parking_lot::{Mutex, MutexGuard};
 
 use crate::calls::{self, Call, CallHandler, FileCall, Listener, LoadCall};
-use crate::cluster::Cluster;
+use crate::layer::{self, Layer};
 use crate::system::NodeCommand;
-use crate::{layer, path_alias, tracer};
+use crate::{path_alias, tracer};
 
 /// The options of Java whose value is a search path.
 const SEARCH_OPTIONS: [&str; 5] = ["-cp", "-classpath", "--class-path", "-p", "--module-path"];
@@ -119,9 +119,9 @@ impl LoadWatch {
     }
 
     /// Runs a client program until it first reads its input, by which time it has loaded its code. It gets no request.
-    pub async fn load_client(
+    pub(crate) async fn load_client(
         &self,
-        cluster: &Cluster,
+        layer: &Layer,
         client: &NodeCommand,
         limit: Duration,
     ) -> io::Result<()> {
@@ -131,7 +131,7 @@ impl LoadWatch {
         let mut command = Command::new(&client.program);
         command.args(&client.args).envs(client.env.iter().cloned()).process_group(0);
         command.stdin(input).stdout(Stdio::null()).stderr(Stdio::null());
-        cluster.clients_layer().enter(&mut command)?;
+        layer.enter(&mut command)?;
         let filter = listening.fd();
         // SAFETY: entering allocates nothing and takes no lock.
         unsafe { command.pre_exec(move || filter.enter()) };

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 use std::{fs, io};
 
 use stores::facts::StoreFacts;
@@ -10,8 +11,9 @@ use stores::node_directory::{self, SHARED};
 
 use super::Cluster;
 use crate::layer::{Change, Layer, LayerOptions, ReadOnlyFolder};
+use crate::loads::LoadWatch;
 use crate::path_alias;
-use crate::system::NodeId;
+use crate::system::{NodeCommand, NodeId};
 use crate::written::Purpose;
 
 /// The name of the layer of the client programs.
@@ -71,8 +73,14 @@ impl Cluster {
         of_nodes.chain([(CLIENTS.to_owned(), &self.clients_layer)])
     }
 
-    pub(crate) fn clients_layer(&self) -> &Layer {
-        &self.clients_layer
+    /// Adds the files that a client program loads to the list, by a start in the layer of the clients.
+    pub async fn load_client(
+        &self,
+        list: &LoadWatch,
+        client: &NodeCommand,
+        limit: Duration,
+    ) -> io::Result<()> {
+        list.load_client(&self.clients_layer, client, limit).await
     }
 
     /// The folders of the host that the nodes cannot write to, because they have no overlay.

@@ -76,13 +76,7 @@ impl Cluster {
         last.iter().for_each(|last| node.mark_end(last, self.points.as_deref()));
         node.begin_logs();
         let life = node.note_start();
-        node.machine.set_name(spec.id);
-        if spec.data_dir != node.data_dir() {
-            node.machine.show_all_nodes().map_err(failed)?;
-        }
-        if last.is_some() {
-            node.machine.layer().refresh().map_err(failed)?;
-        }
+        prepare_machine(node, &spec, last.is_some()).map_err(failed)?;
         node.set_assertion_guard(guard_assertions(&command, &node.records));
         // The process may get an error in its very first read, before the spawn has returned.
         let errors = node.disk_errors();
@@ -265,6 +259,15 @@ impl Cluster {
         }
         self.spawn(node, how).map_err(|error| ControlError::Failed(error.to_string()))
     }
+}
+
+/// Gives the machine of a host the name and the files that its next process must see.
+fn prepare_machine(node: &NodeHost, spec: &NodeSpec, is_restart: bool) -> std::io::Result<()> {
+    node.machine.set_name(spec.id);
+    if spec.data_dir != node.data_dir() {
+        node.machine.show_all_nodes()?;
+    }
+    if is_restart { node.machine.layer().refresh() } else { Ok(()) }
 }
 
 /// Guards the file of assertions of this start. A path that the store file has chosen itself is left alone.

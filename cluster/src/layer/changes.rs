@@ -3,13 +3,13 @@
 //! Invariant: a copy has only new files. A changed file of the host may hold a secret of the user, and copies are published.
 //! Reference: "whiteouts and opaque directories" in "Overlay Filesystem", in the documentation of Linux.
 
+use std::ffi::OsStr;
 use std::fs::{self, Metadata};
 use std::io;
 use std::os::unix::fs::{FileTypeExt, symlink};
 use std::path::{Path, PathBuf};
 
 use super::{Layer, below, open_directory, path_of};
-use crate::written::is_byproduct;
 
 /// An entry of an upper directory.
 #[derive(Debug)]
@@ -77,6 +77,13 @@ impl Layer {
             Ok(())
         })
     }
+}
+
+/// Whether this is a pid file, or a file that the runtime of a language writes for itself.
+pub(crate) fn is_byproduct(path: &Path) -> bool {
+    let is_of_runtime =
+        |part: &OsStr| part == "__pycache__" || part.as_encoded_bytes().starts_with(b"hsperfdata_");
+    path.extension().is_some_and(|ending| ending == "pid") || path.iter().rev().take(2).any(is_of_runtime)
 }
 
 /// All entries below `stored` that have no entries themselves. `path` is the place of that directory.

@@ -26,7 +26,7 @@ use nix::unistd::{chdir, chroot, fchdir};
 use parking_lot::Mutex;
 
 use crate::hosts::{on_thread, own_namespace};
-pub(crate) use changes::Change;
+pub(crate) use changes::{Change, is_byproduct};
 use mounting::Tree;
 use skeleton::Skeleton;
 

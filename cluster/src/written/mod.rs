@@ -19,7 +19,7 @@ use parking_lot::{Mutex, MutexGuard};
 use crate::layer::{self, Layer};
 use file::{FileUse, NodeUse};
 pub(crate) use paths::DataPaths;
-pub(crate) use purpose::{Purpose, is_byproduct};
+pub(crate) use purpose::Purpose;
 pub use watch::WriteWatch;
 
 /// The files that a fault acts on.

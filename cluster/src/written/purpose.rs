@@ -1,7 +1,8 @@
 //! What the name of a file suggests about its purpose.
 
-use std::ffi::OsStr;
 use std::path::Path;
+
+use crate::layer::is_byproduct;
 
 const RUNTIME_ENDINGS: &str = "pid pidfile lock lck sock socket cookie key token secret pem crt sh so pyc";
 const RUNTIME_STEMS: &str = "pid token secret";
@@ -22,13 +23,6 @@ fn has_word(list: &str, name: &str) -> bool {
 pub(super) fn is_named_like_data(path: &Path) -> bool {
     let name = path.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
     has_word(DATA_WORDS, &name) || name.rsplit('.').next() == Some("db") || name.starts_with("000")
-}
-
-/// Whether this is a pid file, or a file that the runtime of a language writes for itself.
-pub(crate) fn is_byproduct(path: &Path) -> bool {
-    let is_of_runtime =
-        |part: &OsStr| part == "__pycache__" || part.as_encoded_bytes().starts_with(b"hsperfdata_");
-    path.extension().is_some_and(|ending| ending == "pid") || path.iter().rev().take(2).any(is_of_runtime)
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

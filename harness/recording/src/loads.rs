@@ -38,7 +38,7 @@ pub(super) async fn watch_start(
 
 async fn has_loaded_client(list: &LoadWatch, cluster: &Cluster) -> bool {
     let Some(client) = cluster.system().client_command() else { return true };
-    if let Err(error) = list.load_client(cluster, &client, CLIENT_START_LIMIT).await {
+    if let Err(error) = cluster.load_client(list, &client, CLIENT_START_LIMIT).await {
         tracing::info!("the code of the client program is unknown: {error}");
         return false;
     }
