@@ -24,6 +24,7 @@ const EVIDENCE_MAX: usize = 8;
 pub struct Results {
     pub format: u32,
     /// By entry.
+    #[serde(serialize_with = "util::json_records::map")]
     pub entries: BTreeMap<String, EntryResult>,
 }
 

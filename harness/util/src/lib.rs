@@ -6,6 +6,7 @@ pub mod allocator;
 pub mod exit;
 pub mod files;
 pub mod job_log;
+pub mod json_records;
 pub mod output_folder;
 pub mod printable;
 pub mod shell;

@@ -60,6 +60,7 @@ pub struct Profile {
     /// A checksum of the cells that the last `--update` was to ask.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     update: Option<u32>,
+    #[serde(serialize_with = "util::json_records::list")]
     pub rows: Vec<RowHeading>,
     pub columns: Vec<Column>,
     #[serde(default)]
@@ -106,6 +107,7 @@ pub struct Column {
     /// The name of the folder with its runs and its calibration.
     pub folder: Option<String>,
     /// By the id of the row. A row that was not asked of this store has no cell.
+    #[serde(serialize_with = "util::json_records::map")]
     pub cells: BTreeMap<String, Cell>,
 }
 
