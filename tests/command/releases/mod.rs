@@ -1,6 +1,8 @@
 //! Runs of earlier releases get the same verdicts as then. `tests/releases/make` wrote the archives; what nodes have
 //! stored and say is tested in `raftkv/tests/live/releases.rs`.
 
+mod projects;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
