@@ -69,3 +69,8 @@ pub mod verdict;
 
 pub use linearizability::check_against as check;
 pub use vocabulary::params;
+
+/// Runs the example of the README as a test.
+#[cfg(doctest)]
+#[doc = include_str!("../README.md")]
+struct Readme;

@@ -81,3 +81,18 @@ fn the_index_names_every_page() {
         );
     }
 }
+
+/// The README of `checker` is one of its doctests, and `clients/test` runs `clients/rust-example`.
+#[test]
+fn each_example_in_rust_is_the_text_of_a_test() {
+    let tested = fs::read_to_string(root().join("clients/rust-example/tests/failover.rs")).unwrap();
+    let mut examples = 0;
+    for page in files_below("docs", "md") {
+        for block in fs::read_to_string(&page).unwrap().split("```rust\n").skip(1) {
+            let (example, _) = block.split_once("```").unwrap();
+            assert!(tested.contains(example), "no test runs this example of {}:\n{example}", page.display());
+            examples += 1;
+        }
+    }
+    assert!(examples > 0);
+}
