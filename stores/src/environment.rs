@@ -1,7 +1,7 @@
 //! The values of the user's environment, and the references that stand for them in all that raftcheck writes.
 //!
 //! Invariant: a plan holds only the reference `{environment:NAME}`. The value is put in when a store is built from the plan.
-//! A value is recognised as it is, and not in another encoding.
+//! A value is recognised as it is and as JSON escapes it, and not in another encoding.
 
 use std::borrow::Cow;
 use std::cmp::Reverse;
@@ -60,12 +60,20 @@ impl Secret {
             || value.split_once("://")?.1.rsplit_once('@')?.0.split_once(':').map(|(_, text)| text);
         let lines = value.lines().map(str::trim).filter(|line| is_distinctive(line));
         let texts = [value].into_iter().chain(password()).filter(|text| can_be_recognised(text)).chain(lines);
-        texts.map(|text| Self { text: text.to_owned(), replacement: replacement.to_owned() }).collect()
+        // A history is JSON, and may quote an answer that is JSON too.
+        let forms = texts.flat_map(|text| [text.to_owned(), escaped(text), escaped(&escaped(text))]);
+        forms.map(|text| Self { text, replacement: replacement.to_owned() }).collect()
     }
 
     pub fn text(&self) -> &str {
         &self.text
     }
+}
+
+/// A text as it stands between the quotes of a JSON string.
+fn escaped(text: &str) -> String {
+    let quoted = serde_json::Value::from(text).to_string();
+    quoted[1..quoted.len() - 1].to_owned()
 }
 
 /// Some secrets, the longest first, because one may contain another.
@@ -238,6 +246,7 @@ mod tests {
             ("postgresql://kv:s3same@db/test", "<url>"),
             ("first-line\nsecond-line", "<key>"),
             ("token-1", "<short>"),
+            (r#"a"b\c-123"#, "<quoted>"),
             ("token-12", "<long token-1>"),
         ];
         let secrets = Secrets::new(values.iter().flat_map(|(value, name)| Secret::all_in(value, name)));
@@ -246,6 +255,7 @@ mod tests {
             (r"'first-line\nsecond-line'", r"'<key>\n<key>'"),
             ("token-12token-1 é", "<long token-1><short> é"),
             ("token-2", "token-2"),
+            (r#"["a\"b\\c-123", "\"a\\\"b\\\\c-123\""]"#, r#"["<quoted>", "\"<quoted>\""]"#),
         ] {
             assert_eq!(secrets.mask_text(text), masked);
         }

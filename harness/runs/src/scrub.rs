@@ -6,7 +6,9 @@
 use std::fs::{self, File};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
+use regex::Regex;
 use rundir::audit::START_FILES;
 use rundir::layout::PLAN;
 use rundir::withheld::Reason;
@@ -22,6 +24,14 @@ const INPUTS: [&str; 6] = [PLAN, RESOLVED, "suite.yaml", "env.json", "store", ST
 const BLOCK_BYTES: u64 = 1 << 20;
 /// A larger file is a program or an archive, and no configuration.
 const PRIVATE_FILE_BYTES_MAX: u64 = 256 << 10;
+/// What stands for a secret that no variable has. It sorts after the reference of one that has.
+const WITHHELD: &str = "{withheld}";
+
+/// A name and its value in YAML, TOML, JSON or code. A value without quotes is one word, which ends the line and is no expression.
+static SETTING: LazyLock<Regex> = LazyLock::new(|| {
+    Regex::new(r#"(?mR)([A-Za-z0-9_.-]+)["']?[ \t]*[=:][ \t]*(?:"([^"\n]+)"|'([^'\n]+)'|([^ \t\r\n"'.,;(\[{]+)[ \t]*$)"#)
+        .expect("a valid pattern")
+});
 
 /// What the files of a run must not hold.
 #[derive(Default)]
@@ -56,7 +66,7 @@ impl Scrub {
             let is_small =
                 path.metadata().is_ok_and(|about| (1..=PRIVATE_FILE_BYTES_MAX).contains(&about.len()));
             if let Some(bytes) = is_small.then(|| fs::read(&path).ok()).flatten() {
-                secrets.extend(assigned_secrets(&String::from_utf8_lossy(&bytes)));
+                secrets.extend(secrets_of_file(&String::from_utf8_lossy(&bytes)));
                 contents.push(bytes);
             }
         }
@@ -140,6 +150,22 @@ fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path())
 }
 
+/// The secrets that can be told from the other text of a private file.
+fn secrets_of_file(text: &str) -> Vec<Secret> {
+    let settings = SETTING.captures_iter(text).filter_map(|found| {
+        let name = found[1].replace(['-', '.'], "_");
+        // A store's code is full of variables named `key`.
+        let is_secret = environment::names_a_secret(&name) && !name.eq_ignore_ascii_case("key");
+        found.iter().skip(2).flatten().next().filter(|_| is_secret).map(|value| value.as_str())
+    });
+    let token = Some(text.trim()).filter(|text| !text.contains(char::is_whitespace));
+    let values = settings.chain(token).filter(|value| environment::is_private("", value));
+    assigned_secrets(text)
+        .into_iter()
+        .chain(values.flat_map(|value| Secret::all_in(value, WITHHELD)))
+        .collect()
+}
+
 /// The values of the lines such as `DB_PASSWORD=...`, with which a file of variables sets its secrets.
 fn assigned_secrets(text: &str) -> Vec<Secret> {
     let assignments =
@@ -160,7 +186,7 @@ mod tests {
     const PRIVATE: &str = "PORT=port-8000\nexport DB_PASSWORD='open-sesame'\nKEY=message\n";
 
     fn scrub() -> Scrub {
-        Scrub { secrets: Secrets::new(assigned_secrets(PRIVATE)), contents: vec![PRIVATE.into()] }
+        Scrub { secrets: Secrets::new(secrets_of_file(PRIVATE)), contents: vec![PRIVATE.into()] }
     }
 
     #[test]
@@ -185,6 +211,21 @@ mod tests {
         assert_eq!(read("run/nodes/n1/stderr.log"), "message at port-8000: {environment:DB_PASSWORD}");
         assert!(!at("run/nodes/n1/prod.env").exists());
         assert_eq!([read("run/start-files/wal"), read("outside")], ["open-sesame"; 2]);
+    }
+
+    #[test]
+    fn a_secret_is_found_in_the_usual_formats_but_not_in_code() {
+        let mask = |file: &str, text| Secrets::new(secrets_of_file(file)).mask_text(text).into_owned();
+        for file in [
+            "API_KEY = \"open-sesame\" # ours",
+            "db:\r\n  root-password: open-sesame\r\n",
+            r#"{"user": "kv", "password": "open-sesame"}"#,
+            "open-sesame\n",
+        ] {
+            assert_eq!(mask(file, "with open-sesame"), "with {withheld}", "{file}");
+        }
+        let code = "key = 'register-1'\ntoken = self.next_token\nsecret = read_secret()\nname: open-sesame";
+        assert_eq!(mask(code, code), code);
     }
 
     #[test]
