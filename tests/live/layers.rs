@@ -147,6 +147,15 @@ fn try_names_a_file_that_nodes_share_through_the_host_and_writable_lets_them() {
 }
 
 #[test]
+fn try_names_a_file_of_the_host_that_several_nodes_lock() {
+    let keys = "leader: { run: 'false', has: leader }";
+    let project = scripted("exec 9<$FOLDER/leader.lock; flock -n 9", keys, &[]).with_nodes(2);
+    project.write("leader.lock", "");
+    let lock = project.file("leader.lock").canonicalize().unwrap();
+    project.typed("try store.yaml").exits(1).prints(&format!("hold a lock on {}", lock.display()));
+}
+
+#[test]
 fn try_lists_the_changes_that_are_thrown_away() {
     let project = scripted("rm $FOLDER/notes.txt; echo x >/tmp/server.key", "", &[]);
     project.write("notes.txt", "mine");
@@ -201,6 +210,29 @@ fn a_log_is_followed_through_a_link_into_the_layer() {
     );
     project.edit("store.yaml", "never: [PANIC]", "never: [PANIC], files: 'logs/*.log'");
     project.typed("run s.yaml").exits(1).prints("never: VIOLATED");
+}
+
+/// In memory, such a write changes neither the length nor a time of the file.
+#[test]
+fn a_file_that_a_node_changes_through_a_mapping_is_data() {
+    if lacks_fuse("a slow disk") {
+        return;
+    }
+    let script = "mkfifo $SHARED/ready; /usr/bin/python3 -S $FOLDER/mapped.py $SHARED/ready & cat $SHARED/ready; rm $SHARED/ready";
+    let steps = ["{ fault: { disk-slow: { target: n1, sync: 1ms, limit: none } }, label: slow }", PUT];
+    let project = scripted(script, "", &steps);
+    project.write(
+        "mapped.py",
+        "import mmap, os, sys, time
+file = os.open('/tmp/raftcheck-mapped', os.O_RDWR | os.O_CREAT)
+os.ftruncate(file, 8)
+mapping = mmap.mmap(file, 8)
+open(sys.argv[1], 'w').close()
+while True:
+    mapping[:] = os.urandom(8)
+    time.sleep(0.001)",
+    );
+    project.typed("run s.yaml").prints("data in /tmp/raftcheck-mapped");
 }
 
 /// No call of the node opens this file.

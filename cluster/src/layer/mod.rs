@@ -5,6 +5,7 @@
 //! Reference: "Overlay Filesystem" in the documentation of Linux.
 
 mod changes;
+mod locks;
 mod mounting;
 mod skeleton;
 
@@ -27,6 +28,7 @@ use parking_lot::Mutex;
 
 use crate::hosts::{on_thread, own_namespace};
 pub(crate) use changes::{Change, is_byproduct};
+pub use locks::locked_in_several;
 use mounting::Tree;
 use skeleton::Skeleton;
 

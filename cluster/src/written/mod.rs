@@ -9,6 +9,8 @@ mod watch;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File, Metadata};
+use std::io::Read;
+use std::os::unix::fs::OpenOptionsExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::SystemTime;
@@ -32,6 +34,8 @@ pub(crate) enum Reach {
 
 /// How many files are followed. A node with more has shown its habits by then.
 const FILES_MAX: usize = 4096;
+/// How much of a file that may be mapped is compared. A log or a database changes near its start at first.
+const COMPARED_BYTES_MAX: u64 = 16 << 20;
 
 type Rule = fn(FileUse, NodeUse) -> bool;
 
@@ -76,6 +80,12 @@ struct WrittenFile {
     reopened: Option<SystemTime>,
     /// The length when the node began to serve. Times of files are too coarse to show a change just after that.
     first_length: Option<u64>,
+    /// Whether the node has opened the file for both reading and writing, which a writable mapping needs.
+    may_be_mapped: bool,
+    /// The checksum of such a file when the node began to serve. In a layer, a write through a mapping changes no time.
+    first_checksum: Option<u32>,
+    /// Whether the node has changed the file through a mapping.
+    is_mapped: bool,
 }
 
 impl WrittenFile {
@@ -90,6 +100,9 @@ impl WrittenFile {
             is_inherited: false,
             reopened: None,
             first_length: None,
+            may_be_mapped: false,
+            first_checksum: None,
+            is_mapped: false,
         }
     }
 
@@ -99,6 +112,19 @@ impl WrittenFile {
 
     fn metadata(&self, path: &Path) -> Option<Metadata> {
         fs::symlink_metadata(self.path_for_harness(path)).ok().filter(Metadata::is_file)
+    }
+
+    /// `None` unless the node may change the file through a mapping, and no change has been seen yet.
+    fn checksum(&self, path: &Path) -> Option<u32> {
+        if !self.may_be_mapped || self.used.is_changed || self.used.is_volatile {
+            return None;
+        }
+        // The time of access has to show the node's reads alone.
+        let flags = libc::O_NOATIME | libc::O_NOFOLLOW | libc::O_NONBLOCK;
+        let file = File::options().read(true).custom_flags(flags).open(self.path_for_harness(path)).ok()?;
+        let mut start = Vec::new();
+        file.take(COMPARED_BYTES_MAX).read_to_end(&mut start).ok()?;
+        Some(crc32fast::hash(&start))
     }
 
     /// Looks for the node's changes before its next call runs, because that call may truncate or remove the file.
@@ -128,6 +154,11 @@ impl WrittenFile {
         self.is_empty = found.len() == 0;
         self.has_content |= !self.is_empty;
         self.note_change(&found, serving_since);
+        if let Some(first) = self.first_checksum.filter(|_| serving_since.is_some())
+            && self.checksum(path).is_some_and(|now| now != first)
+        {
+            (self.used.is_changed, self.is_mapped) = (true, true);
+        }
         if let Some(before) = self.reopened {
             let hides_reads = match self.is_beside {
                 true => self.used.purpose != Purpose::Log,
@@ -135,7 +166,7 @@ impl WrittenFile {
                     .is_ok_and(|of| of.flags().contains(FsFlags::ST_NOATIME)),
             };
             let is_read = found.accessed().is_ok_and(|time| time > before);
-            self.used.is_recovered |= hides_reads || is_read;
+            self.used.is_recovered |= hides_reads || self.is_mapped || is_read;
             self.used.is_replayed |= is_read && !self.is_beside;
         }
     }
@@ -207,6 +238,7 @@ impl WrittenFiles {
             }
             for (path, file) in state.files.iter_mut().filter(|(_, file)| !file.is_beside) {
                 file.first_length = file.metadata(path).map(|found| found.len());
+                file.first_checksum = file.checksum(path);
             }
         }
     }

@@ -80,6 +80,7 @@ impl WriteWatch {
         file.root = root;
         file.note_content(&path, serving_since);
         file.used.is_synchronous |= call.access.has(libc::O_DSYNC) && call.access.may_store();
+        file.may_be_mapped |= call.access.has(libc::O_RDWR);
         match &call.access {
             access if access.only_reads() => {
                 file.used.is_read |= file.used.is_changed;

@@ -1,5 +1,7 @@
 //! What the nodes and the client programs have changed in their layers, and who cannot see it.
 
+use std::path::PathBuf;
+
 use checker::history::visible;
 use cluster::cluster::{Cluster, LayerChange};
 
@@ -16,20 +18,27 @@ pub(super) fn list_changes(cluster: &Cluster) {
     }
 }
 
-/// A note for a trial that has failed, and whose nodes may have meant to share files. `None` if no such file was written.
+/// A note for a trial that has failed, and whose nodes may have meant to share files. `None` if no such file was written or `locked`.
 /// The files that the `errors` mention come first.
-pub(super) fn unshared_files(cluster: &Cluster, errors: &str) -> Option<String> {
+pub(super) fn unshared_files(cluster: &Cluster, locked: &[PathBuf], errors: &str) -> Option<String> {
     let mut changes = cluster.layer_changes();
     changes.retain(|change| !change.is_removed);
     changes.sort_by_key(|change| {
         !errors.contains(&*change.path.file_name().unwrap_or_default().to_string_lossy())
     });
     let has_others = cluster.members().len() > 1 || cluster.system().client_command().is_some();
-    (has_others && !changes.is_empty()).then(|| {
+    let locks = locked.iter().take(PATHS_SHOWN).map(|path| {
+        format!(
+            "several nodes hold a lock on {} at once, each in its layer",
+            visible(&path.to_string_lossy())
+        )
+    });
+    let lines = Vec::from_iter(locks.chain(lines(&changes)));
+    (has_others && !lines.is_empty()).then(|| {
         format!(
             "a file outside `{{shared}}` stays in the layer of its writer, where other nodes and client programs cannot see it\n  {}\n  \
              if they share such a file: move it to `{{shared}}`, or list its folder under `writable`",
-            lines(&changes).join("\n  ")
+            lines.join("\n  ")
         )
     })
 }

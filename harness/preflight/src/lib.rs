@@ -29,6 +29,7 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use cluster::cluster::{ClockSource, Cluster, ClusterOptions, CrashPoints, Medium, Pace};
+use cluster::layer::locked_in_several;
 use cluster::network::NetworkKind;
 use cluster::running_clock;
 use cluster::sandbox::{self, Entered};
@@ -128,7 +129,8 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     cluster.watch_writes();
     if let Err(error) = cluster.launch(options.ready_timeout, None, Some(&waiting)).await {
         let error = error.to_string();
-        let note = layers::unshared_files(&cluster, &error).map(|note| format!("\n\nnote: {note}"));
+        let note = layers::unshared_files(&cluster, &locked_in_several(), &error)
+            .map(|note| format!("\n\nnote: {note}"));
         let with_note = error.trim_end().to_owned() + &note.unwrap_or_default();
         return excuse(lack_of_room(&cluster, directory, &error), &error).ok_or(with_note);
     }
@@ -143,9 +145,11 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     let mut mistakes = examine(&mut trial, begun).await;
     mistakes.extend(trial.logs(&mut reporter));
     let unreachable_data = trial.data_places();
+    let locked = locked_in_several();
     trial.cluster.stop_all(Duration::from_millis(500)).await;
     let failure = mistakes.join("\n");
-    let unshared_files = layers::unshared_files(&trial.cluster, &failure).filter(|_| !mistakes.is_empty());
+    let unshared_files =
+        layers::unshared_files(&trial.cluster, &locked, &failure).filter(|_| !mistakes.is_empty());
     if unshared_files.is_none() {
         layers::list_changes(&trial.cluster);
     }
