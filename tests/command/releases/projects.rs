@@ -98,7 +98,8 @@ impl Project {
             (stem, "json") if stem.starts_with("hunt-") => self.hunt(file),
             (stem, "json") if stem.starts_with("profile") => self.profile(file),
             ("kept-suites", "json") => {
-                vec![format!("exit {}", self.read_with("summary", file.parent()?).code())]
+                let summary = self.read_with("summary", file.parent()?).stdout;
+                summary.lines().filter(|line| line.contains("ept suites")).map(str::to_owned).collect()
             }
             (_, "yaml") if is_kept => self.kept_suite(file),
             _ => return None,
