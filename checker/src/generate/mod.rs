@@ -418,7 +418,3 @@ impl<'s> Simulation<'s> {
         }
     }
 }
-
-#[deprecated(note = "renamed to `BenchCase`")]
-#[doc(hidden)]
-pub type Bar = BenchCase;

@@ -201,11 +201,3 @@ fn put_text(line: &mut String, text: &str) {
 
 #[cfg(test)]
 mod tests;
-
-#[deprecated(note = "renamed to `JsonlError`")]
-#[doc(hidden)]
-pub use self::JsonlError as ReadError;
-
-#[deprecated(note = "renamed to `JsonlReader`")]
-#[doc(hidden)]
-pub type Reader = JsonlReader;

@@ -21,11 +21,3 @@ pub use operation_events::{OperationEvent, OperationEvents};
 pub use operations::{Malformed, Operation};
 pub use recording::{MOST_EVENTS, Recorder, Recording};
 pub use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value, lease, padding, visible};
-
-#[deprecated(note = "renamed to `OperationEvent`")]
-#[doc(hidden)]
-pub use self::OperationEvent as Moment;
-
-#[deprecated(note = "renamed to `OperationEvents`")]
-#[doc(hidden)]
-pub type Moments<'r> = OperationEvents<'r>;

@@ -42,12 +42,6 @@ impl Recording {
         OperationEvents { recording: self, next: 0, open: BinaryHeap::new() }
     }
 
-    #[deprecated(note = "renamed to `operation_events`")]
-    #[doc(hidden)]
-    pub fn moments(&self) -> OperationEvents<'_> {
-        self.operation_events()
-    }
-
     /// The time of the last event, in nanoseconds since the start of the run; 0 if there is none.
     pub fn end(&self) -> u64 {
         let end = |operation: Operation<'_>| operation.completed.unwrap_or(operation.invoked).time;

@@ -434,12 +434,3 @@ fn at_key(key: &Key, cause: Cause) -> Cause {
         Cause::Model { reason } => Cause::Model { reason: format!("key {key}: {reason}") },
     }
 }
-
-#[deprecated(note = "renamed to `KeyOrder`")]
-#[doc(hidden)]
-pub type Order = KeyOrder;
-
-#[deprecated(note = "renamed to `oracle`")]
-#[doc(hidden)]
-#[cfg(feature = "oracles")]
-pub use self::oracle as twin;

@@ -182,7 +182,3 @@ pub fn registry() -> &'static [PropertyKind] {
 pub fn find(name: &str) -> Option<&'static PropertyKind> {
     REGISTRY.iter().find(|kind| kind.name == name)
 }
-
-#[deprecated(note = "renamed to `PropertyInput`")]
-#[doc(hidden)]
-pub use self::PropertyInput as Needs;

@@ -254,7 +254,3 @@ impl<S: Copy> Slots<S> {
         self.covered = (term > 0).then_some((index, term));
     }
 }
-
-#[deprecated(note = "renamed to `LogSlot`")]
-#[doc(hidden)]
-pub use self::LogSlot as Place;

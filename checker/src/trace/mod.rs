@@ -217,31 +217,3 @@ impl Trace {
         (0..self.nodes.len() as u16).map(TracedNode)
     }
 }
-
-#[deprecated(note = "renamed to `TracedConfig`")]
-#[doc(hidden)]
-pub type Config = TracedConfig;
-
-#[deprecated(note = "renamed to `TracedEntry`")]
-#[doc(hidden)]
-pub type Entry = TracedEntry;
-
-#[deprecated(note = "renamed to `TraceEvent`")]
-#[doc(hidden)]
-pub type Event = TraceEvent;
-
-#[deprecated(note = "renamed to `TracedNode`")]
-#[doc(hidden)]
-pub use self::TracedNode as Node;
-
-#[deprecated(note = "renamed to `TracedReadMode`")]
-#[doc(hidden)]
-pub use self::TracedReadMode as ReadMode;
-
-#[deprecated(note = "renamed to `TracedRole`")]
-#[doc(hidden)]
-pub use self::TracedRole as Role;
-
-#[deprecated(note = "renamed to `TraceEventKind`")]
-#[doc(hidden)]
-pub use self::TraceEventKind as What;

@@ -225,15 +225,3 @@ fn look(
     let graph = graph::Graph::new(transactions, &writers, &versions, watch)?;
     cycles::search(transactions, &graph, &versions, level, watch, found)
 }
-
-#[deprecated(note = "renamed to `TransactionReader`")]
-#[doc(hidden)]
-pub type Reader = TransactionReader;
-
-#[deprecated(note = "renamed to `RecordedTransactions`")]
-#[doc(hidden)]
-pub type Recorded = RecordedTransactions;
-
-#[deprecated(note = "renamed to `MicroOp`")]
-#[doc(hidden)]
-pub use self::MicroOp as Step;

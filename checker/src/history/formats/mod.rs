@@ -223,7 +223,3 @@ pub fn value(text: &str) -> Result<Value, FormatError> {
         None => Ok(first.value()),
     }
 }
-
-#[deprecated(note = "renamed to `UnknownFunction`")]
-#[doc(hidden)]
-pub type Misfit = UnknownFunction;

@@ -343,13 +343,5 @@ impl<M: Model> Model for Opaque<'_, M> {
     }
 }
 
-#[deprecated(note = "renamed to `OracleReport`")]
-#[doc(hidden)]
-pub type Report = OracleReport;
-
-#[deprecated(note = "renamed to `OracleReport`")]
-#[doc(hidden)]
-pub use self::OracleReport as TwinReport;
-
 #[cfg(test)]
 mod tests;
