@@ -3,6 +3,8 @@
 //! Invariant: only white space changes. A word or a command stays whole, so that you can copy it. If it is too long, it gets a
 //! line of its own. Colours take no room.
 
+use unicode_width::UnicodeWidthChar;
+
 /// How the commands begin that messages suggest.
 const COMMANDS: [&str; 4] = ["raftcheck ", "sudo ", "apt-get ", "ulimit "];
 /// The columns by which the rest of a line is indented.
@@ -46,7 +48,8 @@ fn pieces(line: &str) -> impl Iterator<Item = &str> {
     std::iter::from_fn(move || {
         let mut pairs = rest.chars().zip(rest.char_indices().skip(1));
         let may_break = |one, next| {
-            one == ' ' || is_wide(one) && !OPENING.contains(one) && next != ' ' && !CLOSING.contains(next)
+            one == ' '
+                || columns_of(one) > 1 && !OPENING.contains(one) && next != ' ' && !CLOSING.contains(next)
         };
         let end = pairs.find(|(one, (_, next))| may_break(*one, *next)).map_or(rest.len(), |(_, (at, _))| at);
         let piece;
@@ -84,15 +87,14 @@ pub fn columns(text: &str) -> usize {
     let of = |character: char| {
         let is_hidden = is_colour || character == '\x1b';
         is_colour = is_hidden && !character.is_ascii_alphabetic();
-        if is_hidden { 0 } else { 1 + usize::from(is_wide(character)) }
+        if is_hidden { 0 } else { columns_of(character) }
     };
     text.chars().map(of).sum()
 }
 
-/// Whether a character lies in a block of the East Asian scripts or of the emoji, which take two columns.
-fn is_wide(character: char) -> bool {
-    matches!(u32::from(character), 0x1100..=0x115f | 0x2e80..=0xa4cf | 0xac00..=0xd7a3 | 0xf900..=0xfaff
-        | 0xfe30..=0xfe6f | 0xff00..=0xff60 | 0xffe0..=0xffe6 | 0x1f300..=0x1faff | 0x20000..=0x3fffd)
+/// A control character has no width of its own, and counts as one column.
+fn columns_of(character: char) -> usize {
+    character.width().unwrap_or(1)
 }
 
 /// The beginning of a plain text as one line of `room` columns at most. A cut ends with dots.
@@ -104,7 +106,7 @@ pub fn shorten(text: &str, room: usize) -> String {
     }
     let mut used = DOTS.len();
     let fits = |character: &char| {
-        used += 1 + usize::from(is_wide(*character));
+        used += columns_of(*character);
         used <= room
     };
     text.chars().take_while(fits).chain(DOTS.chars().take(room)).collect()
@@ -140,5 +142,10 @@ mod tests {
         assert_eq!(wrap("节点挂（12）", 8), "节点挂\n  （12）");
         assert_eq!(shorten("节点\x1b挂了还能写", 10), "节点 挂...");
         assert_eq!(shorten("abcdef", 2), "..");
+    }
+
+    #[test]
+    fn a_combining_accent_takes_no_room() {
+        assert_eq!(columns("cafe\u{301} ✅"), 7);
     }
 }
