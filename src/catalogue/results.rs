@@ -8,7 +8,7 @@ use std::fs::File;
 use std::io;
 use std::path::Path;
 
-use checker::verdict::{Verdict, counted};
+use checker::verdict::Verdict;
 use judge::Judged;
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
@@ -182,7 +182,7 @@ fn evidence(judged: &Judged) -> Vec<String> {
     }
     let held = judged.checks.iter().filter_map(|check| match &check.verdict {
         Verdict::Holds(coverage) if coverage.examined > 0 || !coverage.unit.is_empty() => {
-            Some(format!("{}: {}", check.name, counted(coverage.examined, &coverage.unit)))
+            Some(format!("{}: {}", check.name, coverage.text()))
         }
         _ => None,
     });

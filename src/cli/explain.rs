@@ -94,7 +94,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 /// The title of the violation of this check, as the page of the run has it.
 pub(super) fn title(run: &Path, check: &judge::Check) -> Option<String> {
     let (dir, judgement) = read(run).ok()?;
-    Some(RunTimeline::from_check(&dir, &judgement, Some(check)).violation?.title)
+    let check = judge::proof::completed(check, &judgement.recorded.history);
+    Some(RunTimeline::from_check(&dir, &judgement, Some(&check)).violation?.title)
 }
 
 /// The draft of a bug report about a run.

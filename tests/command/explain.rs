@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use serde_json::json;
+
 use crate::support::{Done, Place, finish, raftcheck};
 
 const HOLDS: i32 = 0;
@@ -87,6 +89,55 @@ fn a_circle_of_transactions_has_arrows() {
     assert!(explanation(&done).contains("T1 --rw--> T2 --realtime--> T1"), "{done}");
     let page = read(&page);
     assert!(page.contains("The cycle") && page.contains("T1 read x before T2 appended 1 to it"), "{page}");
+}
+
+/// The result of a history with a violation, as JSON.
+fn result(place: &Place, text: &str, options: &[&str]) -> serde_json::Value {
+    let done = check(place, "history.edn", text, &[options, &["--format", "json"]].concat()).exits(VIOLATED);
+    let document: serde_json::Value = serde_json::from_str(&done.stdout).unwrap();
+    document["histories"][0]["result"].clone()
+}
+
+#[test]
+fn a_cycle_does_not_depend_on_the_names_of_its_keys() {
+    let place = Place::new();
+    let page = place.path().join("page.html");
+    for key in ["stock", "stock. T2 read it", "it before T2 was invoked"] {
+        let text = r#"{:type :invoke, :f :txn, :value [[:append "KEY" 1] [:r "orders" nil]], :process :ann}
+{:type :invoke, :f :txn, :value [[:append "orders" 1] [:r "KEY" nil]], :process :bob}
+{:type :ok, :f :txn, :value [[:append "KEY" 1] [:r "orders" [1]]], :process :ann}
+{:type :ok, :f :txn, :value [[:append "orders" 1] [:r "KEY" [1]]], :process :bob}
+"#
+        .replace("KEY", key);
+        let found = result(&place, &text, &["--html", &page.display().to_string()]);
+        assert_eq!(read(&page).matches("<i>wr</i>").count(), 2, "{key}");
+        assert_eq!((&found["kind"]["type"], &found["kind"]["name"]), (&json!("anomaly"), &json!("G1c")));
+        let edges = found["kind"]["cycle"].as_array().unwrap().iter();
+        let edges = Vec::from_iter(edges.map(|edge| json!([edge["from"], edge["relation"], edge["to"]])));
+        assert_eq!(edges, [json!([1, "wr", 2]), json!([2, "wr", 1])], "{found}");
+        let first = &found["evidence"][0];
+        assert_eq!((&first["actor"]["transaction"], &first["call"]), (&json!(1), &json!(0)), "{found}");
+        assert_eq!(first["who"], format!("T1 process {}", first["actor"]["name"].as_str().unwrap()));
+    }
+}
+
+#[test]
+fn an_initial_value_does_not_shift_the_positions_of_the_calls() {
+    let text = "{:type :invoke, :f :write, :value 1, :process 4}
+{:type :ok, :f :write, :value 1, :process 4}
+{:type :invoke, :f :read, :value nil, :process 5}
+{:type :ok, :f :read, :value 7, :process 5}
+";
+    let found = result(&Place::new(), text, &["--initial", "7"]);
+    let evidence = found["evidence"].as_array().unwrap().iter();
+    assert_eq!(
+        Vec::from_iter(evidence.map(|item| json!([item["actor"], item["call"]]))),
+        [
+            json!([{ "type": "initial-value" }, null]),
+            json!([{ "type": "client", "process": 4 }, 0]),
+            json!([{ "type": "client", "process": 5 }, 2]),
+        ]
+    );
 }
 
 fn read(path: &Path) -> String {

@@ -67,7 +67,7 @@ pub enum Reply {
 
 /// The logical process that made a call: it has at most one call open, and after an unknown outcome it is never used
 /// again (its client goes on under a new id).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
 pub struct ProcessId(pub u64);
 
 /// The outcome of a call that has ended.

@@ -87,6 +87,16 @@ impl Recording {
         (0..self.len()).map(|at| self.operation(at))
     }
 
+    /// The position of the operation whose invocation is the event at the position `call`.
+    pub fn position_of(&self, call: usize) -> Option<usize> {
+        self.rows.binary_search_by_key(&call, |row| row.invoked as usize).ok()
+    }
+
+    /// The operation whose invocation is the event at this position.
+    pub fn call(&self, call: usize) -> Option<Operation<'_>> {
+        self.position_of(call).map(|at| self.operation(at))
+    }
+
     /// The position of the first operation that was invoked at this time or later.
     pub fn since(&self, time: u64) -> usize {
         self.rows.partition_point(|row| row.invoked_at < time)

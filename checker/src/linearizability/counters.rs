@@ -95,7 +95,7 @@ impl<'c, 'h> Counter<'c, 'h> {
         }
         let why =
             format!("{read} is too low: the changes that had ended before it began make at least {least}");
-        Contradiction { calls: picked, why }
+        Contradiction::new(picked, why)
     }
 
     fn too_much(&self, at: usize, most: i128) -> Contradiction {
@@ -104,7 +104,7 @@ impl<'c, 'h> Counter<'c, 'h> {
         let picked = std::iter::once(at).chain(self.adds.iter().filter(begun).map(|add| add.0)).collect();
         let why =
             format!("{read} is too high: the changes that had begun before it ended make at most {most}");
-        Contradiction { calls: picked, why }
+        Contradiction::new(picked, why)
     }
 
     /// A read that shows less than one that completed before it began, though nothing is ever subtracted; or the
@@ -130,7 +130,7 @@ impl<'c, 'h> Counter<'c, 'h> {
                     "{} shows {less} than {}, which had ended before it began, but nothing was ever {what}",
                     self.calls[at], self.calls[by]
                 );
-                return Some(Contradiction { calls: vec![by, at], why });
+                return Some(Contradiction::new(vec![by, at], why));
             }
         }
         None
@@ -143,7 +143,7 @@ impl<'c, 'h> Counter<'c, 'h> {
                 "{} is impossible: every change is by {by}, which never makes {seen}",
                 self.calls[at]
             );
-            return KeyResult::Violated(Contradiction { calls: vec![at], why });
+            return KeyResult::Violated(Contradiction::new(vec![at], why));
         }
         let wants: FxHashMap<usize, i128> = self.reads.iter().map(|&(at, seen)| (at, seen / by)).collect();
         let mut lazy = LazyOrder {
@@ -187,7 +187,7 @@ impl<'c, 'h> Counter<'c, 'h> {
             "{} does not fit between the other reads and the changes that had begun by then",
             self.calls[at]
         );
-        Contradiction { calls: picked, why }
+        Contradiction::new(picked, why)
     }
 }
 

@@ -13,7 +13,7 @@ use super::sub_budget::with_sub_budget;
 use super::{Call, Contradiction, Decision, OPEN, decide};
 use crate::history::{Key, Operation, Outcome, Value};
 use crate::sort;
-use crate::verdict::{Budget, PERHAPS_UNKNOWN};
+use crate::verdict::{Budget, PERHAPS_UNKNOWN, Summary};
 
 /// With more failed calls than this, a reader could not tell which ones matter.
 const TRIED: usize = 4096;
@@ -25,7 +25,7 @@ const BUDGET_CHECKS: u64 = 64;
 /// The role of failed calls in a contradiction.
 pub(super) struct Suspects {
     /// Why these operations contradict each other.
-    pub(super) why: String,
+    pub(super) why: Summary,
     /// The positions in the history of the operations that show the contradiction.
     pub(super) origins: Vec<usize>,
 }
@@ -89,10 +89,11 @@ fn from_nowhere(calls: &[Call<'_>], found: &Contradiction, failed: &[Failed<'_>]
         let reader = &calls[at];
         let (value, maker) = observed(reader).find_map(|value| Some((value, makers.get(value)?)))?;
         (maker.call.call < reader.ret).then(|| Suspects {
-            why: format!(
-                "{reader} saw {value}, but the call that put {value} there was reported as failed{}. {PERHAPS_UNKNOWN}",
+            why: Summary::from(format!(
+                "{reader} saw {value}, but the call that put {value} there was reported as failed{}",
                 maker.because()
-            ),
+            ))
+            .then(PERHAPS_UNKNOWN),
             origins: vec![maker.call.origin as usize, reader.origin as usize],
         })
     })
@@ -142,13 +143,13 @@ fn needed<'h>(
     }
     let descriptions: Vec<String> = failed.iter().map(|failure| failure.call.to_string()).collect();
     let they_were = if failed.len() == 1 { "it was" } else { "they were" };
+    let doubt = format!(
+        "{} would explain that, but {they_were} reported as failed{}",
+        descriptions.join(" and "),
+        failed[0].because(),
+    );
     Some(Suspects {
-        why: format!(
-            "{}. {} would explain that, but {they_were} reported as failed{}. {PERHAPS_UNKNOWN}",
-            found.why,
-            descriptions.join(" and "),
-            failed[0].because(),
-        ),
+        why: found.why.clone().then(doubt).then(PERHAPS_UNKNOWN),
         origins: core
             .iter()
             .chain(failed.iter().map(|failure| &failure.call))

@@ -53,7 +53,7 @@ fn contradiction(
                 shorter[place],
                 longer[place]
             );
-            return Some(Contradiction { calls: vec![a, b], why });
+            return Some(Contradiction::new(vec![a, b], why));
         }
     }
     let &(at, longest) = reads.last()?;
@@ -61,7 +61,7 @@ fn contradiction(
     for (place, item) in longest.iter().enumerate() {
         let Some(&append) = appends.get(item) else {
             let why = format!("{} shows {item}, but no operation appended {item}", calls[at]);
-            return Some(Contradiction { calls: vec![at], why });
+            return Some(Contradiction::new(vec![at], why));
         };
         if let Some(before) = places.insert(item, place) {
             let why = format!(
@@ -70,7 +70,7 @@ fn contradiction(
                 before + 1,
                 place + 1
             );
-            return Some(Contradiction { calls: vec![append, at], why });
+            return Some(Contradiction::new(vec![append, at], why));
         }
     }
     None
@@ -143,7 +143,7 @@ fn inverted(
             }
         }
     };
-    Contradiction { calls: picked, why }
+    Contradiction::new(picked, why)
 }
 
 fn list(value: &Value) -> Option<&[Value]> {

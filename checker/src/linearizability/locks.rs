@@ -81,7 +81,7 @@ pub(super) fn fenced(calls: &[Call<'_>]) -> KeyResult {
         let a = pair[0].acquire;
         let b = pair[1].acquire;
         let why = format!("{} and {} got the same token", calls[a], calls[b]);
-        return KeyResult::Violated(Contradiction { calls: vec![a, b], why });
+        return KeyResult::Violated(Contradiction::new(vec![a, b], why));
     }
     in_order(calls, &holds)
 }
@@ -100,7 +100,7 @@ fn in_order(calls: &[Call<'_>], holds: &[Hold]) -> KeyResult {
             let kept = &calls[hold.acquire];
             let larger = &calls[next.acquire];
             let why = format!("{larger} got the lock after {kept}, but that was never released");
-            return KeyResult::Violated(Contradiction { calls: vec![hold.acquire, next.acquire], why });
+            return KeyResult::Violated(Contradiction::new(vec![hold.acquire, next.acquire], why));
         }
     }
     KeyResult::Holds(order)
@@ -118,7 +118,7 @@ fn backward(calls: &[Call<'_>], holds: &[Hold], early: usize, late: usize) -> Co
         }
         _ => format!("{e} ended before {l} began, but the later one released a smaller token"),
     };
-    Contradiction { calls: picked, why }
+    Contradiction::new(picked, why)
 }
 
 /// The periods in which each owner held the lock. `Err` if the calls of one owner contradict each other, or if the rule does
@@ -153,7 +153,7 @@ fn of_owner(calls: &[Call<'_>], own: &[usize], holds: &mut Vec<Hold>) -> Result<
             (Some(Turn::Acquire), Some(first)) if calls[at].ret != OPEN => {
                 let why =
                     format!("{} got the lock, but its owner had it already, by {}", calls[at], calls[first]);
-                return Err(Contradiction { calls: vec![first, at], why });
+                return Err(Contradiction::new(vec![first, at], why));
             }
             (Some(Turn::Acquire), None) if calls[at].ret != OPEN => held = Some(at),
             (Some(Turn::Release), Some(acquire)) => {
@@ -169,7 +169,7 @@ fn of_owner(calls: &[Call<'_>], own: &[usize], holds: &mut Vec<Hold>) -> Result<
                     None => format!("{} released a lock that its owner never had", calls[at]),
                     Some(_) => format!("{} released a lock that its owner had already released", calls[at]),
                 };
-                return Err(Contradiction { calls: picked, why });
+                return Err(Contradiction::new(picked, why));
             }
             // The last one, of which nothing is known, need not have happened.
             _ => {}
@@ -186,5 +186,5 @@ fn both_hold(calls: &[Call<'_>], a: Hold, b: Hold) -> Contradiction {
         None => format!("{} (never released)", calls[hold.acquire]),
     };
     let why = format!("{} and {} had the lock at the same time", until(a), until(b));
-    Contradiction { calls: a.calls().chain(b.calls()).collect(), why }
+    Contradiction::new(a.calls().chain(b.calls()).collect(), why)
 }

@@ -83,7 +83,7 @@ use crate::history::formats::Specification;
 use crate::history::{History, Key, Operation, Recording, Reply, visible};
 use crate::model::Model;
 use crate::sort;
-use crate::verdict::{Budget, Caller, Cause, Counterexample, Coverage, Evidence, Verdict};
+use crate::verdict::{Actor, Budget, Caller, Cause, Counterexample, Coverage, Evidence, Summary, Verdict};
 
 /// The meaning of a CAS that found another value.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -110,8 +110,13 @@ pub(crate) enum KeyResult {
 pub(crate) struct Contradiction {
     /// Positions in the slice of calls.
     pub(crate) calls: Vec<usize>,
-    /// The contradiction in one sentence.
-    pub(crate) why: String,
+    pub(crate) why: Summary,
+}
+
+impl Contradiction {
+    pub(crate) fn new(calls: Vec<usize>, why: impl Into<Summary>) -> Self {
+        Self { calls, why: why.into() }
+    }
 }
 
 /// Judges a whole history of a key-value store: the operations show whether a key is a register, a list or a set.
@@ -257,9 +262,8 @@ fn check_keys<'h>(
     match undecided {
         Some(cause) => (Verdict::Inconclusive(cause), None),
         None => {
-            let examined = operations as u64;
-            let unit = "operations".to_owned();
-            (Verdict::Holds(Coverage { examined, unit, power: work.power() }), Some(witness))
+            let coverage = Coverage { power: work.power(), ..Coverage::new(operations as u64, "operations") };
+            (Verdict::Holds(coverage), Some(witness))
         }
     }
 }
@@ -325,14 +329,14 @@ fn explained(
             // The few that are left often have unique values, and then the exact rule knows why.
             let why = match explain(&small, against, budget) {
                 Some(why) => why,
-                None => shrink::unordered(small.len()),
+                None => shrink::unordered(small.len()).into(),
             };
-            KeyResult::Violated(Contradiction { calls: core.iter().map(|s| s.position).collect(), why })
+            KeyResult::Violated(Contradiction::new(core.iter().map(|s| s.position).collect(), why))
         }
     }
 }
 
-fn explain(calls: &[Call<'_>], against: JudgedAgainst<'_>, budget: &Budget<'_>) -> Option<String> {
+fn explain(calls: &[Call<'_>], against: JudgedAgainst<'_>, budget: &Budget<'_>) -> Option<Summary> {
     match against.judge(calls).ok()?.rule(calls, budget) {
         KeyResult::Violated(contradiction) => Some(contradiction.why),
         _ => None,
@@ -403,19 +407,16 @@ pub(crate) fn counterexample<'h>(
 fn from_origins<'h>(
     operation: &dyn Fn(usize) -> Operation<'h>,
     mut origins: Vec<usize>,
-    summary: String,
+    summary: Summary,
 ) -> Counterexample {
     origins.sort_unstable();
     origins.dedup();
-    Counterexample {
-        summary,
-        evidence: origins.into_iter().map(|origin| evidence(&operation(origin))).collect(),
-    }
+    Counterexample::new(summary, origins.into_iter().map(|origin| evidence(&operation(origin))).collect())
 }
 
 /// An operation as a piece of a counterexample.
 pub fn evidence(operation: &Operation<'_>) -> Evidence {
-    let who = Caller::new(operation.process.0).via(operation.node.map(visible)).to_string();
+    let actor = Actor::Client(Caller::new(operation.process).via(operation.node.map(visible)));
     let mut what = calls::describe(operation.op, operation.reply());
     if operation.failed() {
         what.push_str(" (reported as failed)");
@@ -423,7 +424,7 @@ pub fn evidence(operation: &Operation<'_>) -> Evidence {
         what.push_str(" (outcome unknown)");
     }
     let end = operation.settled().map(|point| point.time);
-    Evidence { start: operation.invoked.time, end, who, what }
+    Evidence { start: operation.invoked.time, end, actor, call: Some(operation.invoked.index), what }
 }
 
 fn at_key(key: &Key, cause: Cause) -> Cause {

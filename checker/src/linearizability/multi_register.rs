@@ -57,5 +57,5 @@ fn circle(calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contradiction> {
         Some((a, b)) => format!("{} must have come before {}, and after it", calls[a], calls[b]),
         None => shrink::unordered(found.members.len()),
     };
-    Some(Contradiction { calls: tight.reasons(found.members), why })
+    Some(Contradiction::new(tight.reasons(found.members), why))
 }

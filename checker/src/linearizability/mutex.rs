@@ -121,5 +121,5 @@ fn contradiction(calls: &[Call<'_>], turns: &[Turn], failing: usize) -> Contradi
         true => must.into_iter().chain(may).collect(),
         false => (0..calls.len()).filter(|&at| calls[at].call <= now).collect(),
     };
-    Contradiction { calls: picked, why }
+    Contradiction::new(picked, why)
 }

@@ -39,7 +39,7 @@ pub(super) fn judge(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
         match of_one(&view, budget) {
             KeyResult::Violated(found) => {
                 let picked = found.calls.iter().map(|&at| projection.origins[at]).collect();
-                return KeyResult::Violated(Contradiction { calls: picked, why: found.why });
+                return KeyResult::Violated(Contradiction::new(picked, found.why));
             }
             KeyResult::Holds(order) if only && view.len() == calls.len() => return KeyResult::Holds(order),
             _ => {}
@@ -65,7 +65,7 @@ fn of_one(calls: &[Call<'_>], budget: &Budget<'_>) -> KeyResult {
                 "no possible order of these {} transactions explains what they saw of one register",
                 core.len()
             );
-            KeyResult::Violated(Contradiction { calls: core.iter().map(|kept| kept.position).collect(), why })
+            KeyResult::Violated(Contradiction::new(core.iter().map(|kept| kept.position).collect(), why))
         }
         _ => KeyResult::NotCovered,
     }
@@ -125,7 +125,7 @@ fn project(calls: &[Call<'_>]) -> Result<BTreeMap<Value, Projection>, KeyResult>
                 let why = format!(
                     "{call} contradicts itself: it saw {seen} after it had seen or written another value"
                 );
-                return Err(KeyResult::Violated(Contradiction { calls: vec![at], why }));
+                return Err(KeyResult::Violated(Contradiction::new(vec![at], why)));
             }
             Err(_) => return Err(KeyResult::NotCovered),
         };

@@ -94,7 +94,7 @@ fn too_many_taken(calls: &[Call<'_>], passing: &[Passing<'_>]) -> Option<Contrad
                             moves[..=position].iter().filter(|step| !step.1).count(),
                         ),
                     };
-                    return Some(Contradiction { calls: picked, why });
+                    return Some(Contradiction::new(picked, why));
                 }
             }
         }

@@ -22,7 +22,7 @@ use super::sub_budget::with_sub_budget;
 use super::{Call, Contradiction, KeyResult, sources};
 use crate::history::{Op, Reply, Value};
 use crate::model::Register;
-use crate::verdict::{Budget, Cause};
+use crate::verdict::{Budget, Cause, Summary};
 
 /// The first search may make this many wrong choices, plus one for every two calls.
 const WRONG: u64 = 64;
@@ -96,16 +96,16 @@ pub(super) fn explain(calls: &[Call<'_>], budget: &Budget<'_>) -> Option<Contrad
     };
     let core = shrink::shrink_from(kept, calls, &Kind::Register, &violated, budget);
     let picked = core.iter().map(|kept| kept.position).collect();
-    Some(Contradiction { calls: picked, why: reason(calls, &core, start, budget) })
+    Some(Contradiction::new(picked, reason(calls, &core, start, budget)))
 }
 
 /// Why the calls of a core are a contradiction, in one sentence.
-fn reason(calls: &[Call<'_>], core: &[KeptCall<'_>], start: InitialValue, budget: &Budget<'_>) -> String {
+fn reason(calls: &[Call<'_>], core: &[KeptCall<'_>], start: InitialValue, budget: &Budget<'_>) -> Summary {
     let small = shrink::calls_of(core);
     if start == InitialValue::Initially {
         if let Some(found) = sources::find(&small) {
             // Every other call that put the value there is counted, too.
-            return found.moved(|at| core[at].position).why(calls);
+            return found.moved(|at| core[at].position).why(calls).into();
         }
         if let KeyResult::Violated(found) = Kind::Register.rule(&small, budget) {
             return found.why;
@@ -115,5 +115,5 @@ fn reason(calls: &[Call<'_>], core: &[KeptCall<'_>], start: InitialValue, budget
         InitialValue::Whatever => ", whatever was there before",
         InitialValue::Initially => "",
     };
-    format!("{}{whatever}", shrink::unordered(core.len()))
+    format!("{}{whatever}", shrink::unordered(core.len())).into()
 }

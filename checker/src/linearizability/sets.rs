@@ -15,6 +15,7 @@ use super::lists::Layers;
 use super::{Call, Contradiction, KeyResult, OPEN};
 use crate::history::{Op, Reply, Value};
 use crate::sort;
+use crate::verdict::Summary;
 
 /// The first add of an element, and the ranks of the first and the last read (by size) that show it.
 struct Added {
@@ -84,11 +85,11 @@ fn grow<'h>(
         for item in items {
             let Some(added) = adds.get_mut(item) else {
                 let why = format!("{} contains {item}, but no operation added {item}", calls[at]);
-                return Err(Contradiction { calls: vec![at], why });
+                return Err(Contradiction::new(vec![at], why));
             };
             if added.last.replace(rank) == Some(rank) {
                 let why = format!("{} contains {item} twice", calls[at]);
-                return Err(Contradiction { calls: vec![added.at, at], why });
+                return Err(Contradiction::new(vec![added.at, at], why));
             }
             match added.rank {
                 None => {
@@ -120,16 +121,17 @@ fn torn(calls: &[Call<'_>], reads: &[(usize, &[Value])], rank: usize) -> Contrad
     picked.extend(puts(lacks).into_iter().chain(puts(has)));
     let lacks = lacks.map(Value::to_string);
     let has = has.map(Value::to_string);
-    let why = format!(
-        "{} contains {} without {}, and {} contains {} without {}. So neither can come first",
+    let why = Summary::from(format!(
+        "{} contains {} without {}, and {} contains {} without {}",
         calls[a],
         lacks.clone().unwrap_or_default(),
         has.clone().unwrap_or_default(),
         calls[b],
         has.unwrap_or_default(),
         lacks.unwrap_or_default(),
-    );
-    Contradiction { calls: picked, why }
+    ))
+    .then("So neither can come first");
+    Contradiction::new(picked, why)
 }
 
 fn push(calls: &[Call<'_>], layers: &mut Layers<'_, '_>, mut layer: Vec<usize>) -> Result<(), Contradiction> {
@@ -166,7 +168,7 @@ fn inverted(calls: &[Call<'_>], early: usize, late: usize) -> Contradiction {
             format!("{e} ended before {l} began, but {by} contains {first} without {second}")
         }
     };
-    Contradiction { calls: picked, why }
+    Contradiction::new(picked, why)
 }
 
 /// The first element of `of` that `from` lacks.

@@ -112,9 +112,9 @@ pub(super) fn sharpen<'h>(
     let why = match judge.rule(&calls_of(&core), budget) {
         KeyResult::Violated(Contradiction { why, .. }) => why,
         // The rule does not decide the remaining calls, but they are still a contradiction.
-        _ => unordered(core.len()),
+        _ => unordered(core.len()).into(),
     };
-    Contradiction { calls: core.iter().map(|k| k.position).collect(), why }
+    Contradiction::new(core.iter().map(|k| k.position).collect(), why)
 }
 
 /// The explanation of a contradiction that no rule recognises.

@@ -211,7 +211,7 @@ fn assert_proof<M: Model>(
     found: &Contradiction,
     context: &dyn Fn() -> String,
 ) {
-    assert!(!found.calls.is_empty() && !found.why.is_empty());
+    assert!(!found.calls.is_empty() && !found.why.to_string().is_empty());
     let mut picked = found.calls.clone();
     picked.sort_unstable();
     picked.dedup();

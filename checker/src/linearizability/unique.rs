@@ -18,7 +18,7 @@ use super::sources::{old_value, unwritten};
 use super::zones::{self, Zone};
 use super::{Call, Contradiction, KeyResult, OPEN, placement};
 use crate::history::{Op, Reply, Value};
-use crate::verdict::Budget;
+use crate::verdict::{Budget, Summary};
 
 /// The id of the initial value, nil.
 const INITIAL: usize = 0;
@@ -117,7 +117,7 @@ impl<'c, 'h> Values<'c, 'h> {
                     if reported == expected {
                         let why =
                             format!("{call} contradicts itself: it found what it expected, and was refused");
-                        return Err(KeyResult::Violated(Contradiction { calls: vec![at], why }));
+                        return Err(KeyResult::Violated(Contradiction::new(vec![at], why)));
                     }
                     reads.push(values.observed(reported, at));
                 }
@@ -203,7 +203,7 @@ impl<'c, 'h> Values<'c, 'h> {
             if producer == NONE {
                 let observer = self.known[id].observer.get();
                 let why = unwritten(&self.calls[observer]);
-                return Err(Contradiction { calls: vec![observer], why });
+                return Err(Contradiction::new(vec![observer], why));
             }
             if self.calls[producer].ret == OPEN && matches!(self.calls[producer].op, Op::Cas { .. }) {
                 open.extend(self.consume(producer)?);
@@ -224,7 +224,7 @@ impl<'c, 'h> Values<'c, 'h> {
                 "{} and {} both took effect, although the key held {expected} only once",
                 self.calls[a], self.calls[b]
             );
-            return Err(Contradiction { calls: vec![a, b], why });
+            return Err(Contradiction::new(vec![a, b], why));
         }
         known.consumer = Place::of(at);
         let fresh = known.observer.get() == NONE;
@@ -278,13 +278,14 @@ impl<'c, 'h> Values<'c, 'h> {
             calls.push(at);
         }
         let why = match calls[..] {
-            [only] => format!("{} replaced a value that only this operation writes", self.calls[only]),
-            _ => format!(
-                "each of these {} operations replaced a value that another one of them wrote. So none can be the first",
+            [only] => format!("{} replaced a value that only this operation writes", self.calls[only]).into(),
+            _ => Summary::from(format!(
+                "each of these {} operations replaced a value that another one of them wrote",
                 calls.len()
-            ),
+            ))
+            .then("So none can be the first"),
         };
-        Contradiction { calls, why }
+        Contradiction::new(calls, why)
     }
 
     /// Adds the chain that starts with the value `id`, made by `head` (or there from the start). It consists of layers, and
@@ -347,7 +348,7 @@ impl<'c, 'h> Values<'c, 'h> {
             Some(_) => format!("{e} depends on the value that {l} wrote, but it ended before {l} began"),
             None => old_value(l, e),
         };
-        Contradiction { calls: vec![early, late], why }
+        Contradiction::new(vec![early, late], why)
     }
 
     /// Two chains that must each come before the other.
@@ -384,6 +385,6 @@ impl<'c, 'h> Values<'c, 'h> {
                 ),
             }
         };
-        Contradiction { calls, why }
+        Contradiction::new(calls, why)
     }
 }

@@ -6,7 +6,7 @@ use super::PackedRun;
 use crate::history::{Key, Op, Operation, Reply, Value};
 use crate::linearizability::evidence;
 use crate::params::{Param, Params};
-use crate::verdict::{Budget, Cause, Coverage, Verdict};
+use crate::verdict::{Budget, Cause, Coverage, Summary, Verdict};
 
 /// How many things of a key were examined, or the verdict if the property does not simply hold there.
 pub(super) type Examined = Result<u64, Verdict>;
@@ -20,7 +20,7 @@ pub(super) fn judge_keys(
 ) -> Verdict {
     match count_in_keys(run, budget, judge) {
         Ok(0) => undecided(format!("there were no {unit}")),
-        Ok(examined) => Verdict::Holds(Coverage { examined, unit: unit.to_owned(), power: None }),
+        Ok(examined) => Verdict::Holds(Coverage::new(examined, unit)),
         Err(verdict) => verdict,
     }
 }
@@ -52,7 +52,7 @@ pub(super) fn count_in_keys(
 }
 
 /// A violation that these operations prove.
-pub(super) fn violated(summary: String, proof: &[&Operation<'_>]) -> Verdict {
+pub(super) fn violated(summary: impl Into<Summary>, proof: &[&Operation<'_>]) -> Verdict {
     super::evidence::violated(summary, proof.iter().copied().map(evidence).collect())
 }
 

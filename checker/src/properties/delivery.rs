@@ -11,7 +11,7 @@ use super::by_key::{answer, argument, is_final, is_set, judge_keys, precedes, un
 use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Operation, Value};
 use crate::params::{Params, Setting, SettingType};
-use crate::verdict::{Budget, Verdict, counted};
+use crate::verdict::{Budget, Summary, Verdict, counted};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: super::names::DELIVERY,
@@ -91,10 +91,11 @@ fn of_queue(run: &PackedRun<'_>, operations: &[Operation<'_>], once: bool) -> Re
         let empty = empty.ok_or_else(|| undecided(format!("{key} was not emptied at the end")))?;
         missing.retain(|(_, enqueue)| precedes(enqueue, empty));
         if let Some((element, enqueue)) = missing.get(unknown) {
-            let summary = format!(
-                "{key} lost elements: it is empty and never delivered {}, {element} among them. Dequeues of unknown outcome can explain {unknown}",
+            let summary = Summary::from(format!(
+                "{key} lost elements: it is empty and never delivered {}, {element} among them",
                 counted(missing.len() as u64, "acknowledged elements")
-            );
+            ))
+            .then(format!("Dequeues of unknown outcome can explain {unknown}"));
             return Err(violated(summary, &[enqueue, empty]));
         }
     }

@@ -4,15 +4,19 @@ use crate::sort;
 use crate::trace::{
     ConfigState, PackedTrace, SnapshotState, Span, TraceEventKind, TracedEntry, TracedReadMode, TracedRole,
 };
-use crate::verdict::{Counterexample, Evidence, Verdict};
+use crate::verdict::{Actor, Counterexample, Evidence, Summary, Verdict};
 
 /// A violation that these events prove. Put in the order of time.
-pub(super) fn violated(summary: String, items: Vec<Evidence>) -> Verdict {
+pub(super) fn violated(summary: impl Into<Summary>, items: Vec<Evidence>) -> Verdict {
+    Verdict::Violated(counterexample(summary.into(), items))
+}
+
+pub(super) fn counterexample(summary: Summary, items: Vec<Evidence>) -> Counterexample {
     let mut evidence = items;
     sort::by_number(&mut evidence, |item| item.start);
     evidence.dedup();
     debug_assert!(!evidence.is_empty());
-    Verdict::Violated(Counterexample { summary, evidence })
+    Counterexample::new(summary, evidence)
 }
 
 /// The event at this position.
@@ -84,7 +88,7 @@ pub(super) fn name(entry: TracedEntry) -> String {
 /// Something that a node did at this event.
 pub(super) fn instant(trace: &PackedTrace, position: usize, what: String) -> Evidence {
     let event = trace.event(position);
-    Evidence { start: event.time, end: Some(event.time), who: trace.name(event.node).to_owned(), what }
+    Evidence::event(event.time, Actor::node(trace.name(event.node)), what)
 }
 
 fn batch(trace: &PackedTrace, verb: &str, span: Span) -> String {

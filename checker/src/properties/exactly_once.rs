@@ -57,7 +57,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             return verdict;
         }
     }
-    Verdict::Holds(Coverage { examined, unit: "reads".to_owned(), power: None })
+    Verdict::Holds(Coverage::new(examined, "reads"))
 }
 
 type Appends<'h> = FxHashMap<(&'h Key, &'h Value), Vec<usize>>;

@@ -25,12 +25,13 @@ use std::ops::Range;
 use vocabulary::lease::{self, GRANT, Lease, RENEW};
 
 use self::returns::Returns;
-use super::by_key::{answer, is_set, precedes, violated};
+use super::by_key::{answer, is_set, precedes};
 use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, Operation, Reply, Value};
+use crate::linearizability::evidence;
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::sort;
-use crate::verdict::{Budget, Cause, Coverage, Verdict};
+use crate::verdict::{Budget, Cause, Coverage, LeaseViolation, Summary, Verdict, ViolationKind};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: super::names::LEASE_EXPIRY,
@@ -83,33 +84,6 @@ pub struct LeaseJudgement {
     pub unchecked: Vec<String>,
 }
 
-/// Which promise about a lease a store has broken.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum LeaseViolation {
-    ExpiredEarly,
-    DidNotExpire,
-    CameBack,
-}
-
-impl LeaseViolation {
-    /// What follows the key in the summary of a counterexample. Stored results have these words, so they do not change.
-    fn words(self) -> &'static str {
-        match self {
-            Self::ExpiredEarly => "expired early:",
-            Self::DidNotExpire => "did not expire:",
-            Self::CameBack => "came back after it had expired:",
-        }
-    }
-
-    /// The kind of a counterexample of `lease-expiry`, from its summary.
-    pub fn from_summary(summary: &str) -> Option<Self> {
-        [Self::ExpiredEarly, Self::DidNotExpire, Self::CameBack]
-            .into_iter()
-            .find(|kind| summary.contains(kind.words()))
-    }
-}
-
 fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     judge_leases(run, params, &Disturbances::default(), budget).verdict
 }
@@ -146,7 +120,7 @@ pub fn judge_leases(
                 reached: format!("key {}", calls.lease.key),
             }));
         }
-        let early = calls.early_expiry(judged_until, resolution_ns).map(|early| early.violation(""));
+        let early = calls.early_expiry(judged_until, resolution_ns).map(|early| early.violation(None));
         if let Some(violated) = early.or_else(|| calls.overdue(&calm, expiry_delay_ns, resolution_ns)) {
             return decided(violated);
         }
@@ -186,7 +160,7 @@ pub fn judge_leases(
         );
     }
     let remark = format!("{} renewed, {} seen to expire", tally.renewed, tally.expired);
-    let coverage = Coverage { examined: tally.examined, unit: "leases".to_owned(), power: None };
+    let coverage = Coverage::new(tally.examined, "leases");
     LeaseJudgement { verdict: Verdict::Holds(coverage.with_remarks([remark])), unchecked }
 }
 
@@ -229,10 +203,10 @@ impl<'h> Tally<'h> {
                     && nodes.iter().all(|node| *node == first.promise.node)
             })?;
             let span = seconds(second.gone_at - first.promise.invoked.time);
-            Some(second.violation(&format!(
-                ". Rounding does not explain that, because {} had ended early just before, and both did so within {span}",
+            Some(second.violation(Some(format!(
+                "Rounding does not explain that, because {} had ended early just before, and both did so within {span}",
                 first.lease.key
-            )))
+            ))))
         })
     }
 }
@@ -248,17 +222,17 @@ struct EarlyExpiry<'h> {
 }
 
 impl EarlyExpiry<'_> {
-    fn violation(&self, addition: &str) -> Verdict {
+    fn violation(&self, addition: Option<String>) -> Verdict {
         let summary = format!(
-            "{} {} {} only {} after {} had been sent and then acknowledged, but the TTL is {} s{addition}",
+            "{} expired early: {} only {} after {} had been sent and then acknowledged, but the TTL is {} s",
             self.lease.key,
-            LeaseViolation::ExpiredEarly.words(),
             if self.gone.op.is_read() { "a read found no key" } else { "a renewal found no lease" },
             seconds(self.gone_at.saturating_sub(self.promise.invoked.time)),
             if is_renewal(&self.promise) { "its last renewal" } else { "its grant" },
             self.lease.ttl_seconds
         );
-        violated(summary, &[&self.grant, &self.promise, &self.gone])
+        let summary = Summary::from(summary).then_all(addition);
+        violated(LeaseViolation::ExpiredEarly, summary, [&self.grant, &self.promise, &self.gone])
     }
 }
 
@@ -327,18 +301,22 @@ impl<'h> LeaseCalls<'h> {
             let calm_ns = seen.invoked.time.checked_sub(period.start.max(answered_at(last)?))?;
             let unknown = renewals().filter(|call| call.reply().is_none()).count() as u64;
             (calm_ns > life_ns.saturating_mul(1 + unknown)).then(|| {
-                let summary = format!(
-                    "{} {} its TTL is {} s, and a read still found it after {} without a renewal, a fault or a \
-                     new leader. If the store removes keys that late by design, state `expiry-delay`",
+                let summary = Summary::from(format!(
+                    "{} did not expire: its TTL is {} s, and a read still found it after {} without a renewal, a fault or a \
+                     new leader",
                     self.lease.key,
-                    LeaseViolation::DidNotExpire.words(),
                     self.lease.ttl_seconds,
                     seconds(calm_ns)
-                );
-                violated(summary, &[&self.grant, last, seen])
+                )).then("If the store removes keys that late by design, state `expiry-delay`");
+                violated(LeaseViolation::DidNotExpire, summary, [&self.grant, last, seen])
             })
         })
     }
+}
+
+fn violated(violation: LeaseViolation, summary: Summary, proof: [&Operation<'_>; 3]) -> Verdict {
+    let found = super::evidence::counterexample(summary, proof.map(evidence).into());
+    Verdict::Violated(found.of_kind(ViolationKind::Lease { violation }))
 }
 
 fn answered_at(call: &Operation<'_>) -> Option<u64> {

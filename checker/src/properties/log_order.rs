@@ -16,7 +16,7 @@ use super::by_key::{answer, is_set, precedes, undecided, violated};
 use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Operation, Outcome, Value, visible};
 use crate::params::{Params, Setting, SettingType};
-use crate::verdict::{Budget, Cause, Coverage, Verdict};
+use crate::verdict::{Budget, Cause, Coverage, Summary, Verdict};
 use calls::{LogCalls, Poll};
 use tail::Tail;
 
@@ -79,7 +79,7 @@ pub(super) fn judge_logs(
     }
     open.or_else(|| never_answered(run)).unwrap_or_else(|| match examined {
         0 => undecided("there were no messages".to_owned()),
-        _ => Verdict::Holds(Coverage { examined, unit: "messages".to_owned(), power: None }),
+        _ => Verdict::Holds(Coverage::new(examined, "messages")),
     })
 }
 
@@ -216,11 +216,10 @@ impl<'h> Log<'h> {
         if in_time.map(|(committed, _)| committed).any(|committed| committed >= offset) {
             return Ok(());
         }
-        let summary = format!(
-            "{listed} is listed as the committed offset of {}, but no client had committed {message} at offset {offset}. \
-             A new consumer would skip it",
+        let summary = Summary::from(format!(
+            "{listed} is listed as the committed offset of {}, but no client had committed {message} at offset {offset}",
             self.name
-        );
+        )).then("A new consumer would skip it");
         Err(violated(summary, &[call, list]))
     }
 }

@@ -254,8 +254,7 @@ impl Tally {
             (self.not_sampled, format!("{} more were not read at the end", self.not_sampled)),
         ];
         let limits = limits.into_iter().filter(|(count, _)| *count > 0);
-        Coverage { examined: self.examined, unit: "acknowledged updates".to_owned(), power: None }
-            .with_remarks(limits.map(|(_, limit)| limit))
+        Coverage::new(self.examined, "acknowledged updates").with_remarks(limits.map(|(_, limit)| limit))
     }
 }
 
@@ -317,7 +316,7 @@ fn missing_element<'h>(updates: &[Call<'h>], reads: &[Call<'h>]) -> Result<Loss<
     Ok(missing_elements(updates, reads)?.into_iter().max_by_key(|(gone, _)| gone.ret).map(|(gone, read)| {
         let item = gone.puts().map(Value::to_string).unwrap_or_default();
         let why = format!("{item} of {gone} is gone: the final read ({read}) does not show it");
-        (vec![gone, read], Contradiction { calls: vec![0, 1], why })
+        (vec![gone, read], Contradiction::new(vec![0, 1], why))
     }))
 }
 
@@ -375,7 +374,8 @@ fn replaced_by_nothing<'h>(
         KeyResult::Violated(mut found) => match linearizability::judge_key(updates, budget) {
             // The updates are possible, and the read is not: something that it should show is gone.
             KeyResult::Holds(_) => {
-                found.why = format!("lost write: an update of {} is gone: {}", read.op.key(), found.why);
+                found.why =
+                    found.why.opening_with(format!("lost write: an update of {} is gone: ", read.op.key()));
                 Ok(Some((judged, found)))
             }
             KeyResult::Violated(found) => {

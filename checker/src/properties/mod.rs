@@ -56,7 +56,7 @@ pub use anomalies::{Anomalies, StaleRead, count_anomalies, count_anomalies_with}
 pub use converges::converges_within;
 pub(crate) use converges::judge_earlier_reads;
 pub use exercises::RecordedExercise;
-pub use lease_expiry::{Disturbances, LeaseJudgement, LeaseViolation, judge_leases};
+pub use lease_expiry::{Disturbances, LeaseJudgement, judge_leases};
 
 use crate::history::{History, Recording};
 use crate::params::{Params, Setting};

@@ -15,7 +15,7 @@ use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, ProcessId, Value};
 use crate::linearizability::describe;
 use crate::params::Params;
-use crate::verdict::{Budget, Coverage, Verdict};
+use crate::verdict::{Budget, Coverage, Summary, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: super::names::MONOTONIC_READS,
@@ -56,12 +56,11 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         if let Some(mut shown) = updates {
             let first = sessions.operation(before);
             let second = operation;
-            let summary = format!(
-                "process {} saw {} and later {}, which is older",
-                operation.process.0,
+            let summary = Summary::default().and_process(operation.process).and(format!(
+                " saw {} and later {}, which is older",
                 describe(first.op, first.reply()),
                 describe(second.op, second.reply())
-            );
+            ));
             shown.extend([before, read]);
             shown.extend(sessions.writer(read));
             return sessions.violated(summary, &shown);
@@ -70,7 +69,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             newest.insert((operation.process, key), read);
         }
     }
-    Verdict::Holds(Coverage { examined, unit: "reads".to_owned(), power: None })
+    Verdict::Holds(Coverage::new(examined, "reads"))
 }
 
 /// Whether an element that the earlier read showed is gone.

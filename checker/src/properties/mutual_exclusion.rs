@@ -23,7 +23,7 @@ use crate::linearizability::describe;
 use crate::model::{Turn, owner, token};
 use crate::params::Params;
 use crate::sort;
-use crate::verdict::{Budget, Cause, Coverage, Verdict};
+use crate::verdict::{Budget, Cause, Coverage, Summary, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: super::names::MUTUAL_EXCLUSION,
@@ -74,7 +74,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let updates =
         |calls: &Vec<HolderCall>| calls.iter().filter(|call| updates(&sessions.operation(call.at))).count();
     let examined = calls.values().map(updates).sum::<usize>() as u64;
-    Verdict::Holds(Coverage { examined, unit: "updates by holders of locks".to_owned(), power: None })
+    Verdict::Holds(Coverage::new(examined, "updates by holders of locks"))
 }
 
 /// The token of an acknowledged acquire, the inner `None` if it returned none; `None` if it is no such operation.
@@ -127,13 +127,11 @@ fn same_owner(a: &Operation<'_>, b: &Operation<'_>) -> bool {
 fn not_grown(sessions: &SessionIndex<'_>, before: Grant, grant: Grant) -> Verdict {
     let first = sessions.operation(before.at);
     let second = sessions.operation(grant.at);
-    let summary = format!(
-        "process {} got {} and process {} got {}, and the token has not grown",
-        first.process.0,
-        describe(first.op, first.reply()),
-        second.process.0,
-        describe(second.op, second.reply())
-    );
+    let summary = Summary::default()
+        .and_process(first.process)
+        .and(format!(" got {} and ", describe(first.op, first.reply())))
+        .and_process(second.process)
+        .and(format!(" got {}, and the token has not grown", describe(second.op, second.reply())));
     sessions.violated(summary, &[before.at, grant.at])
 }
 
@@ -169,16 +167,16 @@ fn late(sessions: &SessionIndex<'_>, calls: &[HolderCall]) -> Option<Verdict> {
         if !updates(&update) {
             continue;
         }
-        let summary = format!(
-            "process {} did {} under token {} of {} after process {} had done {} under token {}",
-            update.process.0,
-            describe(update.op, update.reply()),
-            call.grant.token,
-            sessions.operation(call.grant.at).op.key(),
-            seen.process.0,
-            describe(seen.op, seen.reply()),
-            later.grant.token
-        );
+        let summary = Summary::default()
+            .and_process(update.process)
+            .and(format!(
+                " did {} under token {} of {} after ",
+                describe(update.op, update.reply()),
+                call.grant.token,
+                sessions.operation(call.grant.at).op.key(),
+            ))
+            .and_process(seen.process)
+            .and(format!(" had done {} under token {}", describe(seen.op, seen.reply()), later.grant.token));
         return Some(sessions.violated(summary, &[call.grant.at, later.grant.at, later.at, call.at]));
     }
     None

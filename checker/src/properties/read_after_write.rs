@@ -28,7 +28,7 @@ const READ: &str = "a read";
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     match count_in_keys(run, budget, &judge_key) {
-        Ok(examined) => Verdict::Holds(Coverage { examined, unit: "reads".to_owned(), power: None }),
+        Ok(examined) => Verdict::Holds(Coverage::new(examined, "reads")),
         Err(verdict) => verdict,
     }
 }

@@ -15,7 +15,7 @@ use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, ProcessId};
 use crate::linearizability::describe;
 use crate::params::Params;
-use crate::verdict::{Budget, Coverage, Verdict};
+use crate::verdict::{Budget, Coverage, Summary, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: super::names::READ_YOUR_WRITES,
@@ -49,20 +49,15 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         examined += 1;
         if sessions.precedes(at, write) {
             let written = sessions.operation(write);
-            let summary = format!(
-                "process {} did {} and later {}, which is older",
-                operation.process.0,
+            let summary = Summary::default().and_process(operation.process).and(format!(
+                " did {} and later {}, which is older",
                 describe(written.op, written.reply()),
                 describe(operation.op, operation.reply())
-            );
+            ));
             let mut shown = vec![write, at];
             shown.extend(sessions.writer(at));
             return sessions.violated(summary, &shown);
         }
     }
-    Verdict::Holds(Coverage {
-        examined,
-        unit: "reads of keys that the client had written".to_owned(),
-        power: None,
-    })
+    Verdict::Holds(Coverage::new(examined, "reads of keys that the client had written"))
 }

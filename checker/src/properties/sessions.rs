@@ -10,7 +10,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use crate::history::{Key, Op, Operation, Recording, Reply, Value};
 use crate::linearizability;
 use crate::sort;
-use crate::verdict::{Budget, Cause, Counterexample, Evidence, Verdict};
+use crate::verdict::{Budget, Cause, Counterexample, Evidence, Summary, Verdict};
 
 /// The operations of a history, and the updates of each key.
 pub(super) struct SessionIndex<'h> {
@@ -200,14 +200,14 @@ impl<'h> SessionIndex<'h> {
     }
 
     /// A violation that these operations prove.
-    pub(super) fn violated(&self, summary: String, operations: &[usize]) -> Verdict {
+    pub(super) fn violated(&self, summary: impl Into<Summary>, operations: &[usize]) -> Verdict {
         let mut shown: Vec<usize> = operations.to_vec();
         shown.sort_unstable();
         shown.dedup();
         let mut evidence: Vec<Evidence> =
             shown.into_iter().map(|at| linearizability::evidence(&self.operation(at))).collect();
         sort::by_number(&mut evidence, |item| item.start);
-        Verdict::Violated(Counterexample { summary, evidence })
+        Verdict::Violated(Counterexample::new(summary, evidence))
     }
 }
 

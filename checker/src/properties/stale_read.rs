@@ -69,7 +69,7 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
                 [Some(read), Some(update), sessions.writer(read)].into_iter().flatten().collect();
             sessions.violated(summary, &shown)
         }
-        _ => Verdict::Holds(Coverage { examined, unit: "reads".to_owned(), power: None }),
+        _ => Verdict::Holds(Coverage::new(examined, "reads")),
     }
 }
 

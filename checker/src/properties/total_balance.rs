@@ -7,7 +7,7 @@ use super::by_key::{answer, items, judge_keys, undecided, violated};
 use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::Value;
 use crate::params::Params;
-use crate::verdict::{Budget, Verdict};
+use crate::verdict::{Budget, Summary, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: super::names::TOTAL_BALANCE,
@@ -31,9 +31,10 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             if total != 0 {
                 let (bank, amount) = (read.op.key(), total.abs());
                 let change = if total > 0 { "appeared" } else { "vanished" };
-                let summary = format!(
-                    "the balances of the bank {bank} add up to {total}, but transfers keep that total at 0. So an amount of {amount} has {change}"
-                );
+                let summary = Summary::from(format!(
+                    "the balances of the bank {bank} add up to {total}, but transfers keep that total at 0"
+                ))
+                .then(format!("So an amount of {amount} has {change}"));
                 return Err(violated(summary, &[read]));
             }
             // A store that ignores all transfers keeps the total too.

@@ -58,7 +58,7 @@ impl<'t> Walk<'t> {
             None if self.trace.is_empty() => {
                 Verdict::Inconclusive(Cause::Evidence { reason: "there is no trace of any node".to_owned() })
             }
-            None => Verdict::Holds(Coverage { examined, unit: unit.to_owned(), power: None }),
+            None => Verdict::Holds(Coverage::new(examined, unit)),
         }
     }
 }

@@ -2,6 +2,11 @@
 
 use std::fmt;
 
+use serde::de::Error;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+use crate::verdict::{Dependency, Summary};
+
 /// The kind of an anomaly. The order is that in which they are reported: what needs fewer assumptions comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Anomaly {
@@ -44,6 +49,14 @@ pub enum Time {
 }
 
 impl Anomaly {
+    fn all() -> impl Iterator<Item = Anomaly> {
+        use Anomaly::*;
+        let direct =
+            [GarbageRead, DuplicateElements, FutureRead, IncompatibleOrder, Internal, G1a, G1b, LostUpdate];
+        let cycles = |time| [G0(time), G1c(time), GSingle(time), GNonadjacent(time), G2(time)];
+        direct.into_iter().chain([Time::Unused, Time::Process, Time::Real].into_iter().flat_map(cycles))
+    }
+
     /// Whether the transactions contradict each other only together with the order in which they ran, as a stale read does.
     pub fn needs_time(self) -> bool {
         self != self.at_any_time()
@@ -88,6 +101,22 @@ impl fmt::Display for Anomaly {
     }
 }
 
+/// JSON has an anomaly by its name.
+impl Serialize for Anomaly {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
+    }
+}
+
+impl<'de> Deserialize<'de> for Anomaly {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let name = String::deserialize(deserializer)?;
+        Self::all()
+            .find(|anomaly| anomaly.to_string() == name)
+            .ok_or_else(|| D::Error::custom(format!("there is no anomaly called {name}")))
+    }
+}
+
 /// An occurrence of an anomaly.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct FoundAnomaly {
@@ -95,10 +124,25 @@ pub(super) struct FoundAnomaly {
     /// The transactions that prove it; of a cycle in its order.
     pub(super) transactions: Vec<u32>,
     /// Why these transactions prove it, in words.
-    pub(super) why: String,
+    pub(super) why: Summary,
+    /// The dependencies of the transactions, if they prove it by a cycle.
+    pub(super) cycle: Vec<Dependency>,
 }
 
 impl FoundAnomaly {
+    /// An anomaly whose proof needs no cycle.
+    pub(super) fn direct(anomaly: Anomaly, transactions: Vec<u32>, why: impl Into<Summary>) -> Self {
+        Self { anomaly, transactions, why: why.into(), cycle: Vec::new() }
+    }
+
+    /// An anomaly that a cycle of dependencies proves.
+    pub(super) fn of_cycle(anomaly: Anomaly, transactions: Vec<u32>, cycle: Vec<Dependency>) -> Self {
+        let conclusion =
+            if cycle.len() == 2 { "So neither can be the first" } else { "So none of them can be the first" };
+        let why = Summary::default().then_all(cycle.iter().map(|edge| &edge.why)).then(conclusion);
+        Self { anomaly, transactions, why, cycle }
+    }
+
     /// The sort key for reporting. Anomalies that need fewer assumptions come first, and within a kind those
     /// with fewer transactions.
     pub(super) fn rank(&self) -> (Anomaly, usize, Anomaly) {

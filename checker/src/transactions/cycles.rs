@@ -110,11 +110,11 @@ pub(super) fn search(
             if let Some(cycle) = best {
                 lengths.insert(goal, cycle.len());
                 let reads = cycle.iter().filter(|link| link.kind == DependencyKind::Rw).count();
-                all.push(FoundAnomaly {
-                    anomaly: goal.name(time, reads),
-                    transactions: cycle.iter().map(|link| link.from).collect(),
-                    why: explain::cycle(transactions, versions, &cycle),
-                });
+                all.push(FoundAnomaly::of_cycle(
+                    goal.name(time, reads),
+                    cycle.iter().map(|link| link.from).collect(),
+                    explain::cycle(transactions, versions, &cycle),
+                ));
             }
             looked?;
             if any && !lengths.contains_key(&goal) {

@@ -8,7 +8,7 @@ use super::own;
 use super::versions::{AppendPosition, Versions, Writers, reads};
 use super::watch::BudgetWatch;
 use super::{Element, Fate, MicroOp, Transactions};
-use crate::verdict::{Cause, PERHAPS_UNKNOWN};
+use crate::verdict::{Cause, PERHAPS_UNKNOWN, Summary};
 
 /// The first occurrence of each kind of anomaly, as far as the budget reaches. Returns the lists whose reads contradict
 /// each other or themselves, so that nobody knows the order of their elements.
@@ -102,8 +102,12 @@ impl Marks {
     }
 }
 
-pub(super) fn found_anomaly(anomaly: Anomaly, transactions: Vec<u32>, text: String) -> Option<FoundAnomaly> {
-    Some(FoundAnomaly { anomaly, transactions, why: text })
+pub(super) fn found_anomaly(
+    anomaly: Anomaly,
+    transactions: Vec<u32>,
+    text: impl Into<Summary>,
+) -> Option<FoundAnomaly> {
+    Some(FoundAnomaly::direct(anomaly, transactions, text))
 }
 
 fn duplicate(
@@ -136,11 +140,12 @@ fn incompatible(
         true => ("T1 read it twice and saw", vec![reader]),
         false => ("T1 and T2 saw", vec![reader, *other]),
     };
-    let text = format!(
-        "there is no single order of {}: as element {}, {who} {one} and {two}. Appends never change what is already there",
+    let text = Summary::from(format!(
+        "there is no single order of {}: as element {}, {who} {one} and {two}",
         called(transactions, key),
         place + 1
-    );
+    ))
+    .then("Appends never change what is already there");
     found_anomaly(Anomaly::IncompatibleOrder, readers, text)
 }
 
@@ -160,9 +165,10 @@ fn wrong_writer(
             found_anomaly(Anomaly::GarbageRead, vec![reader], text)
         }
         Some(writer) if transactions.list[writer.transaction as usize].fate == Fate::Aborted => {
-            let text = format!(
-                "T2 read {key} and saw {shown}, but T1, which appended {shown}, was reported as failed. {PERHAPS_UNKNOWN}"
-            );
+            let text = Summary::from(format!(
+                "T2 read {key} and saw {shown}, but T1, which appended {shown}, was reported as failed"
+            ))
+            .then(PERHAPS_UNKNOWN);
             found_anomaly(Anomaly::G1a, vec![writer.transaction, reader], text)
         }
         Some(_) => None,
@@ -222,11 +228,12 @@ fn lost_update(
                     let Some(read) = first.entry(key).or_insert(None).take() else { continue };
                     let version = (key, read.len(), read.last().copied());
                     if let Some(other) = updates.insert(version, number as u32) {
-                        let text = format!(
-                            "T1 and T2 both read {} as {} and then appended to it. Neither saw the append of the other",
+                        let text = Summary::from(format!(
+                            "T1 and T2 both read {} as {} and then appended to it",
                             called(transactions, key),
                             list(transactions, read)
-                        );
+                        ))
+                        .then("Neither saw the append of the other");
                         return Ok(found_anomaly(Anomaly::LostUpdate, vec![other, number as u32], text));
                     }
                 }

@@ -1,14 +1,12 @@
 //! An anomaly in words.
 
-use std::fmt::Write;
-
 use super::anomaly::FoundAnomaly;
 use super::graph::DependencyKind;
 use super::shortest::Link;
 use super::versions::Versions;
 use super::{Element, Fate, MicroOp, Objects, Transaction, Transactions};
 use crate::history::{Value, visible};
-use crate::verdict::{Caller, Counterexample, Evidence};
+use crate::verdict::{Actor, Caller, Counterexample, Dependency, Evidence, ViolationKind};
 
 /// Longer lists are shown by their ends.
 const SHOWN: usize = 12;
@@ -86,42 +84,40 @@ pub(super) fn held(transactions: &Transactions, value: Option<Element>) -> Strin
     value.map_or_else(|| Value::Nil.to_string(), |value| element(transactions, value))
 }
 
-/// The transactions of an anomaly, called T1, T2... in the order in which the sentence names them.
-pub(super) fn evidence(transactions: &Transactions, objects: Objects, found: &FoundAnomaly) -> Vec<Evidence> {
+/// The proof of an anomaly. Its transactions are called T1, T2... in the order in which the summary names them.
+pub(super) fn counterexample(
+    transactions: &Transactions,
+    objects: Objects,
+    found: FoundAnomaly,
+) -> Counterexample {
     let named = found.transactions.iter().enumerate().map(|(position, &number)| {
         let transaction = &transactions.list[number as usize];
-        let caller = Caller { transaction: Some(position + 1), ..Caller::new(transaction.process.0) };
         Evidence {
             start: transaction.times.0,
             end: transaction.times.1,
-            who: caller.to_string(),
+            actor: Actor::Client(Caller {
+                transaction: Some(position + 1),
+                ..Caller::new(transaction.process)
+            }),
+            call: Some(transaction.invoked),
             what: objects.describe(transactions, transaction),
         }
     });
-    named.collect()
+    let kind = ViolationKind::Anomaly { name: found.anomaly, cycle: found.cycle.into() };
+    Counterexample::new(found.why, named.collect()).of_kind(kind)
 }
 
-/// Why there is no order of the transactions of a cycle, which are called T1, T2...: a reason for each to come
-/// before the next.
-pub(super) fn cycle(transactions: &Transactions, versions: &Versions, cycle: &[Link]) -> String {
-    let mut text = String::new();
-    for (at, link) in cycle.iter().enumerate() {
+/// Why each transaction of a cycle has to come before the next. They are called T1, T2...
+pub(super) fn cycle(transactions: &Transactions, versions: &Versions, cycle: &[Link]) -> Vec<Dependency> {
+    let dependency = |(at, link): (usize, &Link)| {
         let next = (at + 1) % cycle.len();
-        let from = format!("T{}", at + 1);
-        let to = format!("T{}", next + 1);
-        // Writing to a String cannot fail.
-        let _ = write!(text, "{}. ", reason(transactions, versions, &from, &to, link, cycle[next].from));
-    }
-    text + conclusion(cycle.len())
+        let (from, to) = (at + 1, next + 1);
+        let why =
+            reason(transactions, versions, &format!("T{from}"), &format!("T{to}"), link, cycle[next].from);
+        Dependency { from, to, relation: link.kind.relation(), why }
+    };
+    cycle.iter().enumerate().map(dependency).collect()
 }
-
-/// The last sentence about a cycle of `length` transactions.
-pub(super) fn conclusion(length: usize) -> &'static str {
-    if length == 2 { NEITHER } else { NONE }
-}
-
-const NEITHER: &str = "So neither can be the first";
-const NONE: &str = "So none of them can be the first";
 
 fn reason(
     transactions: &Transactions,
@@ -154,54 +150,5 @@ fn reason(
         }
         DependencyKind::Process => format!("{from} completed before {to} was invoked by the same process"),
         DependencyKind::Realtime => format!("{from} completed before {to} was invoked"),
-    }
-}
-
-/// A dependency of one transaction on another.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Dependency {
-    /// The transaction that comes first, as the counterexample calls it: T1, T2...
-    pub from: String,
-    /// The transaction that comes later.
-    pub to: String,
-    /// `ww`, `wr`, `rw`, `process` or `realtime`.
-    pub kind: &'static str,
-    /// Why, in words.
-    pub why: String,
-}
-
-/// The dependencies of the transactions of a counterexample that is a cycle, from each to the next; none of any other.
-pub fn dependencies(counterexample: &Counterexample) -> Vec<Dependency> {
-    let count = counterexample.evidence.len();
-    let Some((_, mut rest)) = counterexample.summary.split_once(": ") else { return Vec::new() };
-    let mut found = Vec::new();
-    for at in 0..count {
-        let from = format!("T{}", at + 1);
-        let to = format!("T{}", (at + 1) % count + 1);
-        let end = match at + 1 == count {
-            true => [NEITHER, NONE].iter().find_map(|end| rest.rfind(&format!(". {end}"))),
-            false => rest.find(&format!(". {to} ")),
-        };
-        let Some((why, kind)) = end.and_then(|end| Some((&rest[..end], kind(&rest[..end], &from, &to)?)))
-        else {
-            return Vec::new();
-        };
-        rest = &rest[why.len() + 2..];
-        found.push(Dependency { from, to, kind, why: why.to_owned() });
-    }
-    found
-}
-
-/// The inverse of [`reason`].
-fn kind(why: &str, from: &str, to: &str) -> Option<&'static str> {
-    let (first, second) = why.strip_prefix(from)?.rsplit_once(&format!(" before {to} "))?;
-    let updates = second.starts_with("appended ") || second.starts_with("wrote ");
-    match (first.split(' ').nth(1)?, second) {
-        ("appended" | "wrote", "saw it there") => Some("wr"),
-        ("appended" | "wrote", _) if updates => Some("ww"),
-        ("read", _) if updates => Some("rw"),
-        ("completed", "was invoked by the same process") => Some("process"),
-        ("completed", "was invoked") => Some("realtime"),
-        _ => None,
     }
 }

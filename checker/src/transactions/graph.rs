@@ -8,7 +8,7 @@
 use super::versions::{Versions, Writers, reads};
 use super::watch::BudgetWatch;
 use super::{Element, Fate, MicroOp, Transactions};
-use crate::verdict::Cause;
+use crate::verdict::{Cause, Relation};
 
 /// The cause of a dependency.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,6 +25,19 @@ pub(super) enum DependencyKind {
     Process,
     /// The first completed before the second was invoked.
     Realtime,
+}
+
+impl DependencyKind {
+    /// The kind as a counterexample shows it.
+    pub(super) fn relation(self) -> Relation {
+        match self {
+            Self::Ww => Relation::Ww,
+            Self::Wr => Relation::Wr,
+            Self::Rw | Self::Update => Relation::Rw,
+            Self::Process => Relation::Process,
+            Self::Realtime => Relation::Realtime,
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -34,14 +34,14 @@ mod versions;
 mod watch;
 
 pub use anomaly::Anomaly;
-pub use explain::{Dependency, dependencies, describe};
+pub use explain::describe;
 pub use level::{Consistency, Isolation};
 pub use read::{RecordedTransactions, TransactionReader, looks_like, objects_in, read, read_from};
 pub use survey::{Survey, survey};
 
 use crate::history::{ProcessId, Value};
 use crate::sort;
-use crate::verdict::{Budget, Cause, Counterexample, Coverage, Verdict};
+use crate::verdict::{Budget, Cause, Coverage, Verdict};
 use anomaly::FoundAnomaly;
 use watch::BudgetWatch;
 
@@ -170,22 +170,16 @@ pub fn check_at(
             names.iter().filter(|&&name| name != first.anomaly).map(Anomaly::to_string).collect();
         let also =
             if others.is_empty() { String::new() } else { format!(" (also found: {})", others.join(", ")) };
-        return Verdict::Violated(Counterexample {
-            summary: format!("{}: {}{also}", first.anomaly, first.why),
-            evidence: explain::evidence(transactions, objects, first),
-        });
+        let why = first.why.clone().opening_with(format!("{}: ", first.anomaly)).and(also);
+        let named = FoundAnomaly { why, ..first.clone() };
+        return Verdict::Violated(explain::counterexample(transactions, objects, named));
     }
     match looked {
         Err(cause) => Verdict::Inconclusive(cause),
-        Ok(()) => Verdict::Holds(Coverage {
-            examined: transactions
-                .list
-                .iter()
-                .filter(|transaction| transaction.fate == Fate::Committed)
-                .count() as u64,
-            unit: "committed transactions".to_owned(),
-            power: None,
-        }),
+        Ok(()) => Verdict::Holds(Coverage::new(
+            transactions.list.iter().filter(|transaction| transaction.fate == Fate::Committed).count() as u64,
+            "committed transactions",
+        )),
     }
 }
 

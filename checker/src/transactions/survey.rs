@@ -37,8 +37,7 @@ pub fn survey(transactions: &Transactions, objects: Objects, budget: &Budget<'_>
         }
         for one in found {
             if anomalies.iter().all(|(known, _)| *known != one.anomaly) {
-                let evidence = explain::evidence(transactions, objects, &one);
-                anomalies.push((one.anomaly, Counterexample { summary: one.why, evidence }));
+                anomalies.push((one.anomaly, explain::counterexample(transactions, objects, one)));
             }
         }
     }

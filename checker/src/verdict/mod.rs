@@ -1,13 +1,17 @@
 //! The verdict of a property: three answers, and the evidence for each.
 
-mod caller;
+mod counterexample;
+mod evidence;
 mod render;
+mod summary;
 
-pub use caller::Caller;
+pub use counterexample::{Counterexample, Dependency, LeaseViolation, Relation, ViolationKind};
+pub use evidence::{Actor, Caller, Evidence, ProcessNamer, process_name};
 pub use render::{milliseconds, render, render_in_seconds, render_since, seconds};
+pub use summary::Summary;
 pub use vocabulary::counted;
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 
 /// The answer of one property.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,38 +26,56 @@ pub enum Verdict {
 }
 
 /// How much was looked at to say "holds".
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
 pub struct Coverage {
     /// Operations or trace events judged.
     pub examined: u64,
     /// The unit of `examined`: "operations", "votes", "commits"...
+    #[serde(rename = "counted")]
     pub unit: String,
+    /// Remarks on the count, such as how many updates were not read at the end.
+    #[serde(default)]
+    pub remarks: Vec<String>,
     /// How much the evidence could have shown, where that is known.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub power: Option<Power>,
 }
 
 impl Coverage {
-    /// Stands before each remark in `unit`. The struct is frozen, so the remarks cannot have a field of their own.
-    const REMARK_SEPARATOR: &str = "; ";
+    pub fn new(examined: u64, unit: impl Into<String>) -> Self {
+        Self { examined, unit: unit.into(), remarks: Vec::new(), power: None }
+    }
 
-    /// Adds remarks on the count, such as how many updates were not read at the end.
     pub(crate) fn with_remarks(mut self, remarks: impl IntoIterator<Item = String>) -> Self {
-        for remark in remarks {
-            self.unit += Self::REMARK_SEPARATOR;
-            self.unit += &remark;
-        }
+        self.remarks.extend(remarks);
         self
     }
 
-    /// The unit without the remarks on the count.
-    pub fn bare_unit(&self) -> &str {
-        self.unit.split_once(Self::REMARK_SEPARATOR).map_or(&self.unit, |(unit, _)| unit)
+    /// The count with its unit and its remarks: "12 leases; 3 renewed".
+    pub fn text(&self) -> String {
+        self.before_remarks(counted(self.examined, &self.unit))
     }
 
-    /// Whether remarks on the count follow the unit.
-    pub fn has_remarks(&self) -> bool {
-        self.bare_unit().len() < self.unit.len()
+    fn before_remarks(&self, words: String) -> String {
+        self.remarks.iter().fold(words, |text, remark| format!("{text}; {remark}"))
+    }
+}
+
+/// In JSON, `unit` has the remarks too, and `counted` is the unit alone.
+impl Serialize for Coverage {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        #[derive(Serialize)]
+        struct Json<'c> {
+            examined: u64,
+            unit: String,
+            counted: &'c str,
+            #[serde(skip_serializing_if = "<[_]>::is_empty")]
+            remarks: &'c [String],
+            #[serde(skip_serializing_if = "Option::is_none")]
+            power: Option<Power>,
+        }
+        let &Self { examined, unit: ref counted, ref remarks, power } = self;
+        let unit = self.before_remarks(counted.clone());
+        Json { examined, unit, counted, remarks, power }.serialize(serializer)
     }
 }
 
@@ -82,29 +104,6 @@ impl Power {
 /// The hint for a call that is recorded as failed, although another call saw its effect.
 pub(crate) const PERHAPS_UNKNOWN: &str =
     "If that was a timeout or a lost connection, record it as unknown (:info): it may have taken effect";
-
-/// The smallest evidence known for a violation.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Counterexample {
-    /// The contradiction, in a few short sentences.
-    pub summary: String,
-    /// The operations or events that prove it, in the order of time.
-    pub evidence: Vec<Evidence>,
-}
-
-/// One operation or event of a counterexample.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Evidence {
-    /// When the operation or event began, in nanoseconds since the start of the run.
-    pub start: u64,
-    /// When the operation ended, in nanoseconds since the start of the run. It is `None` for an open
-    /// operation, and equal to `start` for an event.
-    pub end: Option<u64>,
-    /// The actor: "process 12 via n3" or "n2".
-    pub who: String,
-    /// The action, in words: "read r3 -> 17".
-    pub what: String,
-}
 
 /// Why a property could not be decided.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,7 +5,7 @@
 
 use std::fmt::{self, Write as _};
 
-use super::{Cause, Evidence, Verdict, counted};
+use super::{Cause, Evidence, ProcessNamer, Verdict, process_name};
 
 /// Renders the verdict of the property of this name. Ends with a newline.
 pub fn render(property: &str, verdict: &Verdict) -> String {
@@ -14,15 +14,27 @@ pub fn render(property: &str, verdict: &Verdict) -> String {
 
 /// Renders a verdict with the times of a clock that showed `zero` nanoseconds at the time 0.
 pub fn render_since(property: &str, verdict: &Verdict, zero: i64) -> String {
-    render_with(property, verdict, &|time| milliseconds((time as i64).wrapping_add(zero)), "ms")
+    render_with(
+        property,
+        verdict,
+        &|time| milliseconds((time as i64).wrapping_add(zero)),
+        "ms",
+        &process_name,
+    )
 }
 
-/// Like [`render`], with times in seconds.
-pub fn render_in_seconds(property: &str, verdict: &Verdict) -> String {
-    render_with(property, verdict, &seconds, "s")
+/// Like [`render`], with times in seconds, and with the clients of the evidence named by `namer`.
+pub fn render_in_seconds(property: &str, verdict: &Verdict, namer: ProcessNamer<'_>) -> String {
+    render_with(property, verdict, &seconds, "s", namer)
 }
 
-fn render_with(property: &str, verdict: &Verdict, at: &dyn Fn(u64) -> String, unit: &str) -> String {
+fn render_with(
+    property: &str,
+    verdict: &Verdict,
+    at: &dyn Fn(u64) -> String,
+    unit: &str,
+    namer: ProcessNamer<'_>,
+) -> String {
     let mut text = String::new();
     // Writing to a String cannot fail.
     let _ = match verdict {
@@ -36,13 +48,13 @@ fn render_with(property: &str, verdict: &Verdict, at: &dyn Fn(u64) -> String, un
                 }
                 None => String::new(),
             };
-            let examined = counted(coverage.examined, &coverage.unit);
+            let examined = coverage.text();
             writeln!(text, "{property}: no violation found in {examined}{power}")
         }
         Verdict::Violated(counterexample) => {
             let _ = writeln!(text, "{property}: VIOLATED");
             let _ = writeln!(text, "  {}", counterexample.summary);
-            put_evidence(&mut text, &counterexample.evidence, at, unit);
+            put_evidence(&mut text, &counterexample.evidence, at, unit, namer);
             Ok(())
         }
         Verdict::Inconclusive(cause) => writeln!(text, "{property}: inconclusive: {cause}"),
@@ -61,21 +73,27 @@ impl fmt::Display for Cause {
     }
 }
 
-fn put_evidence(text: &mut String, evidence: &[Evidence], at: &dyn Fn(u64) -> String, unit: &str) {
+fn put_evidence(
+    text: &mut String,
+    evidence: &[Evidence],
+    at: &dyn Fn(u64) -> String,
+    unit: &str,
+    namer: ProcessNamer<'_>,
+) {
     let times: Vec<(String, String)> = evidence.iter().map(|e| (at(e.start), until(e, at))).collect();
+    let actors: Vec<String> = evidence.iter().map(|e| e.actor.text(namer)).collect();
     let widths = (
         times.iter().map(|t| t.0.len()).max().unwrap_or(0),
         times.iter().map(|t| t.1.len()).max().unwrap_or(0),
-        evidence.iter().map(|e| e.who.chars().count()).max().unwrap_or(0),
+        actors.iter().map(|who| who.chars().count()).max().unwrap_or(0),
     );
-    for (item, (start, end)) in evidence.iter().zip(&times) {
+    for ((item, (start, end)), who) in evidence.iter().zip(&times).zip(&actors) {
         let _ = writeln!(
             text,
             "  {start:>a$}{end:<b$} {unit}  {who:<c$}  {what}",
             a = widths.0,
             b = widths.1,
             c = widths.2,
-            who = item.who,
             what = item.what
         );
     }
@@ -104,23 +122,27 @@ pub fn seconds(nanoseconds: u64) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::verdict::{Counterexample, Coverage, Power};
+    use crate::history::ProcessId;
+    use crate::verdict::{Actor, Caller, Counterexample, Coverage, Power};
 
-    fn item(start: u64, end: Option<u64>, who: &str, what: &str) -> Evidence {
-        Evidence { start, end, who: who.to_owned(), what: what.to_owned() }
+    fn item(start: u64, end: Option<u64>, actor: Actor, what: &str) -> Evidence {
+        Evidence::period(start, end, actor, what.to_owned())
+    }
+
+    fn client(process: u64, node: &str) -> Actor {
+        Actor::Client(Caller::new(ProcessId(process)).via(Some(node)))
     }
 
     #[test]
     fn a_violation_is_a_sentence_and_a_table() {
-        let verdict = Verdict::Violated(Counterexample {
-            summary: "read r3 -> 17 saw an old value: write r3 = 18 had replaced 17 before this read began"
-                .to_owned(),
-            evidence: vec![
-                item(9_500_000, Some(12_250_000), "process 3 via n2", "write r3 = 17"),
-                item(1_204_000_500, None, "process 12 via n3", "write r3 = 18 (outcome unknown)"),
-                item(1_300_000_000, Some(1_300_000_000), "n1", "leads term 4"),
+        let verdict = Verdict::Violated(Counterexample::new(
+            "read r3 -> 17 saw an old value: write r3 = 18 had replaced 17 before this read began",
+            vec![
+                item(9_500_000, Some(12_250_000), client(3, "n2"), "write r3 = 17"),
+                item(1_204_000_500, None, client(12, "n3"), "write r3 = 18 (outcome unknown)"),
+                item(1_300_000_000, Some(1_300_000_000), Actor::node("n1"), "leads term 4"),
             ],
-        });
+        ));
         insta::assert_snapshot!(render("linearizable", &verdict), @r"
         linearizable: VIOLATED
           read r3 -> 17 saw an old value: write r3 = 18 had replaced 17 before this read began
@@ -133,16 +155,16 @@ mod tests {
     #[test]
     fn the_power_of_a_history_is_shown_in_percent() {
         let power = Some(Power { tried: 7, refuted: 2 });
-        let holds = Verdict::Holds(Coverage { examined: 3, unit: "operations".to_owned(), power });
+        let holds = Verdict::Holds(Coverage { power, ..Coverage::new(3, "operations") });
         insta::assert_snapshot!(render("linearizable", &holds), @"linearizable: no violation found in 3 operations; a read of another recent value would have been noticed in at least 28 % of the cases");
         let power = Some(Power { tried: 7, refuted: 0 });
-        let weak = Verdict::Holds(Coverage { examined: 3, unit: "operations".to_owned(), power });
+        let weak = Verdict::Holds(Coverage { power, ..Coverage::new(3, "operations") });
         assert!(render("linearizable", &weak).contains("value might not have been noticed"));
     }
 
     #[test]
     fn the_other_verdicts_take_one_line() {
-        let holds = Verdict::Holds(Coverage { examined: 12_000, unit: "operations".to_owned(), power: None });
+        let holds = Verdict::Holds(Coverage::new(12_000, "operations"));
         let unclear = Verdict::Inconclusive(Cause::Time { reached: "key r1: after 3 operations".to_owned() });
         insta::assert_snapshot!(render("linearizable", &holds) + &render("lost-commits", &unclear), @r"
         linearizable: no violation found in 12000 operations

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::visible;
 use checker::properties::names::{COMMIT_MONOTONIC, ELECTION_SAFETY, TERM_MONOTONIC, VOTE_ONCE};
-use checker::verdict::{Counterexample, Coverage, Evidence, Verdict};
+use checker::verdict::{Actor, Counterexample, Coverage, Evidence, Summary, Verdict};
 use stores::logs::{LineMatch, LogEvent, LoggedEvent};
 use stores::system::{NodeId, Role, StoreFacts};
 
@@ -19,7 +19,7 @@ use crate::reported::{Report, Reported, Status};
 pub type Reports<'r> = &'r dyn Fn() -> Box<dyn Iterator<Item = Report> + 'r>;
 
 /// How many things a check has examined, or the summary and the proof of a violation.
-type Examined = Result<u64, (String, Vec<Report>)>;
+type Examined = Result<u64, (Summary, Vec<Report>)>;
 
 /// What else explains two leaders or a falling term.
 const SEVERAL_GROUPS: &str =
@@ -37,9 +37,9 @@ pub fn judge(check: &str, facts: &StoreFacts, reports: Reports<'_>) -> Option<Ve
         _ => return None,
     };
     Some(match examined {
-        Ok(examined) => Verdict::Holds(Coverage { examined, unit: unit.to_owned(), power: None }),
+        Ok(examined) => Verdict::Holds(Coverage::new(examined, unit)),
         Err((summary, proof)) => {
-            Verdict::Violated(Counterexample { summary, evidence: proof.iter().map(evidence).collect() })
+            Verdict::Violated(Counterexample::new(summary, proof.iter().map(evidence).collect()))
         }
     })
 }
@@ -63,7 +63,7 @@ pub fn evidence(report: &Report) -> Evidence {
         }
         Reported::Exit(status) => format!("exits ({status})"),
     };
-    Evidence { start: report.t, end: Some(report.t), who: report.node.to_string(), what }
+    Evidence::event(report.t, Actor::node(report.node), what)
 }
 
 /// The terms of one source. `None` is the status; a log has the place of its patterns, and the group that a line names.
@@ -139,7 +139,8 @@ fn one_leader(groups: &Groups<'_>, reports: Reports<'_>) -> Examined {
         let first: &mut Report = leaders.entry((group, term)).or_insert_with(|| report.clone());
         if first.node != report.node {
             return Err((
-                format!("{} and {} both lead term {term}. {SEVERAL_GROUPS}", first.node, report.node),
+                Summary::from(format!("{} and {} both lead term {term}", first.node, report.node))
+                    .then(SEVERAL_GROUPS),
                 vec![first.clone(), report],
             ));
         }
@@ -190,7 +191,7 @@ fn one_vote(groups: &Groups<'_>, reports: Reports<'_>) -> Examined {
                     visible(&first.get().0),
                     visible(&to)
                 );
-                return Err((summary, vec![first.remove().1, report]));
+                return Err((summary.into(), vec![first.remove().1, report]));
             }
             Entry::Occupied(_) => {}
         }
@@ -245,9 +246,9 @@ fn never_falls(what: &str, reports: Reports<'_>, measure: impl Fn(&Report) -> Me
             continue;
         };
         if first.life == Some(life) && number < before {
-            let hint = if is_logged { format!(". {SEVERAL_GROUPS}") } else { String::new() };
+            let fall = format!("the {what} of {} fell from {before} to {number} while it ran", report.node);
             return Err((
-                format!("the {what} of {} fell from {before} to {number} while it ran{hint}", report.node),
+                Summary::from(fall).then_all(is_logged.then_some(SEVERAL_GROUPS)),
                 vec![first, report],
             ));
         }

@@ -15,6 +15,9 @@ use super::true_speed::TrueSpeed;
 pub struct Finding {
     /// The violated checks, each with its sentence. The worst comes first.
     pub violated: Vec<(String, String)>,
+    /// Which promise was broken, if `lease-expiry` is among them. Results of older releases have it only in that sentence.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lease: Option<checker::verdict::LeaseViolation>,
     pub seed: u64,
     /// From the start of the search to the verdict, in wall-clock seconds.
     pub after_seconds: f64,

@@ -1,6 +1,6 @@
 //! The occurrences of findings in one run.
 
-use checker::verdict::Verdict;
+use checker::verdict::{LeaseViolation, Verdict, ViolationKind};
 use judge::{Check, Required};
 use nemesis::traits::FaultClass;
 use util::files::shown;
@@ -55,6 +55,7 @@ impl FailedRun<'_> {
         let finding = Finding {
             required: Some(Required::from_violations(&violated, self.judged, &spans, until)),
             violated: violated.iter().filter_map(|check| sentence(check)).collect(),
+            lease: violated.iter().find_map(|check| lease_violation(check)),
             seed: self.plan.seed,
             after_seconds,
             directory: shown(&self.judged.directory),
@@ -117,4 +118,9 @@ fn sentence(check: &Check) -> Option<(String, String)> {
         Verdict::Violated(found) => Some((check.name.clone(), found.summary.clone())),
         _ => None,
     }
+}
+
+fn lease_violation(check: &Check) -> Option<LeaseViolation> {
+    let Verdict::Violated(found) = &check.verdict else { return None };
+    if let ViolationKind::Lease { violation } = found.kind { Some(violation) } else { None }
 }

@@ -213,6 +213,9 @@ fn a_title_says_what_the_audit_or_the_proof_of_a_lease_has_shown() {
         lease.cause.as_mut().unwrap().is_distinctive = false;
         lease.violated = vec![("lease-expiry".to_owned(), proof.to_owned())];
         assert_eq!(lease.title(), format!("{title} after a kill"));
+        // Only a result of an older release is titled by its sentence.
+        lease.lease = Some(checker::verdict::LeaseViolation::DidNotExpire);
+        assert_eq!(lease.title(), "A lease did not expire after a kill");
     }
 }
 

@@ -11,7 +11,7 @@ pub mod rules;
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::{Op, Operation, Recording, visible};
-use checker::verdict::{Coverage, Evidence, Verdict, counted};
+use checker::verdict::{Actor, Coverage, Evidence, Summary, Verdict, counted};
 use rundir::Nanos;
 use rundir::audit::{
     AuditRecord, Change, DigestRound, Dispute, Found, Gap, KeyRead, ReadMethod, Reading, key_name,
@@ -34,7 +34,9 @@ use super::{Item, Omission, expected, undecided, violated};
 /// The most characters of a digest in a message.
 const DIGEST_LENGTH_MAX: usize = 40;
 /// The end of a violation that a store with anti-entropy could show too.
-const REPAIR_HINT: &str = ". If the store repairs such a replica in the background, state the time for that as `catch-up` in the store file";
+const MUST_AGREE: &str =
+    "The last call for that key has an unknown outcome, but the replicas of one log must agree on it";
+const REPAIR_HINT: &str = "If the store repairs such a replica in the background, state the time for that as `catch-up` in the store file";
 const LAG_LIMIT_OVER: &str =
     "That has lasted longer than the store file allows with `catch-up` or `converges`";
 
@@ -148,26 +150,21 @@ fn verdict(record: &AuditRecord) -> Result<Verdict, &'static str> {
     match right_reads.count() as u64 {
         0 if record.keys.is_empty() => Err("the store acknowledged none of its writes"),
         0 => Err("no replica answered its reads, or caught up in time"),
-        examined => {
-            Ok(Verdict::Holds(Coverage { examined, unit: "reads of replicas".to_owned(), power: None }))
-        }
+        examined => Ok(Verdict::Holds(Coverage::new(examined, "reads of replicas"))),
     }
 }
 
 fn wrong_replica(record: &AuditRecord, reading: &Reading, error: LastingError<'_>) -> Verdict {
     let LastingError { key: known, first, last, proof } = error;
     let (name, value) = (key_name(last.key), value_of(last.key));
-    let who = reading.replica.map_or_else(|| "a replica".to_owned(), |replica| replica.node.to_string());
+    let who = reading.replica.map_or_else(|| Actor::other("a replica"), |replica| Actor::node(replica.node));
     let when = if known.is_inherited() { " in an earlier run" } else { "" };
     let dispute = record.unknown_outcomes.disputes.get(&last.key);
     // The summary says what is wrong, how much of the replica is, and why that is no lag.
     let wrong = match (&last.found, dispute) {
-        (_, Some(Dispute { reference, read, .. })) => format!(
-            "{who} has {} in the key {name}, and {reference} has {}. The last call for that key has an unknown outcome, but the \
-             replicas of one log must agree on it",
-            answer(last),
-            answer(read)
-        ),
+        (_, Some(Dispute { reference, read, .. })) => {
+            format!("{who} has {} in the key {name}, and {reference} has {}", answer(last), answer(read))
+        }
         (Found::Nothing, None) => {
             let lacks = if is_lost_everywhere(record, last.key) { "has lost" } else { "lacks" };
             format!("{who} {lacks} the key {name}, whose write was acknowledged{when}")
@@ -185,14 +182,16 @@ fn wrong_replica(record: &AuditRecord, reading: &Reading, error: LastingError<'_
     let is_local = reading.replica.is_some_and(|replica| replica.method == ReadMethod::LocalRead);
     let may_be_repaired = is_local && matches!(proof, Proof::Neighbours(_) | Proof::Rewrite(_));
     let (subject, differed) =
-        if dispute.is_some() { (who.as_str(), "differed") } else { ("It", "was wrong") };
-    let summary = format!(
-        "{wrong}. {subject} was read{how} after the healing, and {differed} for {} of {}. {}{}",
-        Answers::new(record, reading).unconfirmed(),
-        counted(read.len() as u64, "keys"),
-        why_no_lag(proof),
-        if may_be_repaired { REPAIR_HINT } else { "" },
-    );
+        if dispute.is_some() { (who.to_string(), "differed") } else { ("It".to_owned(), "was wrong") };
+    let summary = Summary::from(wrong)
+        .then_all(dispute.map(|_| MUST_AGREE))
+        .then(format!(
+            "{subject} was read{how} after the healing, and {differed} for {} of {}",
+            Answers::new(record, reading).unconfirmed(),
+            counted(read.len() as u64, "keys"),
+        ))
+        .then(why_no_lag(proof))
+        .then_all(may_be_repaired.then_some(REPAIR_HINT));
     // The evidence is the update, the first and the last wrong read, and the read that rules out a lag.
     let outcome = match dispute {
         Some(_) => ", outcome unknown".to_owned(),
@@ -202,16 +201,17 @@ fn wrong_replica(record: &AuditRecord, reading: &Reading, error: LastingError<'_
         Change::Write => format!("write {name} = {value}{outcome}{when}"),
         Change::Delete => format!("delete {name}{outcome}{when}"),
     };
-    let change = Evidence { start: known.start, end: Some(known.end), who: "the audit".to_owned(), what };
+    let change = Evidence::period(known.start, Some(known.end), Actor::other("the audit"), what);
     let of_read = |read: &KeyRead| Evidence {
         start: read.start,
         end: Some(read.end),
-        who: who.clone(),
+        actor: who.clone(),
+        call: None,
         what: format!("read {name} -> {}", answer(read)),
     };
     let mut evidence = vec![change, of_read(first), of_read(last)];
     if let Some(dispute) = dispute {
-        evidence.push(Evidence { who: dispute.reference.to_string(), ..of_read(&dispute.read) });
+        evidence.push(Evidence { actor: Actor::node(dispute.reference), ..of_read(&dispute.read) });
     }
     if let Proof::Rewrite(shown) = proof {
         evidence.push(of_read(shown));
@@ -261,7 +261,8 @@ fn different_digests(record: &AuditRecord, round: &DigestRound) -> Verdict {
     let evidence = round.digests.iter().map(|(node, digest)| Evidence {
         start: round.start,
         end: Some(round.end),
-        who: node.to_string(),
+        actor: Actor::node(node),
+        call: None,
         what: format!("digest -> {}", visible(&digest[..digest.floor_char_boundary(DIGEST_LENGTH_MAX)])),
     });
     let why = match record.writes_in_digests {
@@ -271,10 +272,13 @@ fn different_digests(record: &AuditRecord, round: &DigestRound) -> Verdict {
         count => format!(
             "Each digest changed with each of {count} further writes all over the key space, and then stayed the same. `digest` \
              promises that replicas become equal by themselves. If only reads repair a replica, or one of many shards may lag, \
-             state `local-read` instead{REPAIR_HINT}"
+             state `local-read` instead. {REPAIR_HINT}"
         ),
     };
-    violated(format!("the replicas have different digests after the healing. {why}"), evidence.collect())
+    violated(
+        Summary::from("the replicas have different digests after the healing").then(why),
+        evidence.collect(),
+    )
 }
 
 fn coverage(record: &AuditRecord, hits: &[Nanos], history: &Recording) -> AuditCoverage {

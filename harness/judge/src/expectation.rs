@@ -140,7 +140,7 @@ mod tests {
     }
 
     fn violated() -> Verdict {
-        Verdict::Violated(Counterexample { summary: String::new(), evidence: Vec::new() })
+        Verdict::Violated(Counterexample::new(String::new(), Vec::new()))
     }
 
     fn undecided() -> Verdict {

@@ -7,7 +7,7 @@ use std::collections::HashSet;
 use checker::history::{Key, Op, Recording, Reply, Value, visible};
 use checker::properties::names::{LINEARIZABLE, LOST_COMMITS, READ_AFTER_WRITE};
 use checker::properties::{self, PropertyInput};
-use checker::verdict::{Cause, Coverage, Evidence, Verdict, counted};
+use checker::verdict::{Actor, Cause, Coverage, Evidence, Verdict, counted};
 use rundir::guests::{CommandRecord, GuestRecord};
 use suite::Suite;
 
@@ -111,14 +111,11 @@ fn verdict(CommandRecord { text, ended }: &CommandRecord) -> Verdict {
     let text = visible(text);
     match *ended {
         None => undecided(format!("`{text}` did not come to its end")),
-        Some((_, 0)) => Verdict::Holds(Coverage { examined: 1, unit: "exit code".to_owned(), power: None }),
+        Some((_, 0)) => Verdict::Holds(Coverage::new(1, "exit code")),
         Some((at, code)) => {
             let what = format!("exited with code {code}");
             let summary = format!("`{text}` {what}");
-            violated(
-                summary,
-                vec![Evidence { start: at, end: Some(at), who: "your command".to_owned(), what }],
-            )
+            violated(summary, vec![Evidence::event(at, Actor::other("your command"), what)])
         }
     }
 }

@@ -118,7 +118,7 @@ mod tests {
             let summary = String::new();
             let evidence = Vec::new();
             let verdict = match found.contains(&used.check.as_str()) {
-                true => Verdict::Violated(Counterexample { summary, evidence }),
+                true => Verdict::Violated(Counterexample::new(summary, evidence)),
                 false => Verdict::Holds(Coverage::default()),
             };
             Check::new(&used.check.clone(), crate::expected(&used.check, &suite), verdict)

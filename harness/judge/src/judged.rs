@@ -120,6 +120,7 @@ pub struct Check {
     pub expected: Expected,
     /// Milliseconds that the judgement took.
     pub took_ms: u64,
+    #[serde(deserialize_with = "rundir::older_releases::verdicts::read")]
     pub verdict: Verdict,
     /// What was measured for a claim that holds.
     #[serde(default, skip_serializing_if = "Option::is_none")]

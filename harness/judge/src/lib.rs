@@ -58,7 +58,7 @@ use std::collections::BTreeSet;
 use std::io;
 
 pub use audit::{AuditCoverage, ReplicaDamage, rules as audit_rules};
-use checker::verdict::{Cause, Counterexample, Evidence, Verdict, counted};
+use checker::verdict::{Cause, Counterexample, Evidence, Summary, Verdict, counted};
 pub use checks::shows_loss;
 pub use claims::Stretch;
 pub use claims::{CONTROL, ControlRun};
@@ -442,8 +442,8 @@ fn ran_out(judged: &Judged) -> bool {
     judged.checks.iter().any(spent)
 }
 
-fn violated(summary: String, evidence: Vec<Evidence>) -> Verdict {
-    Verdict::Violated(Counterexample { summary, evidence })
+fn violated(summary: impl Into<Summary>, evidence: Vec<Evidence>) -> Verdict {
+    Verdict::Violated(Counterexample::new(summary, evidence))
 }
 
 fn undecided(reason: String) -> Verdict {

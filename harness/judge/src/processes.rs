@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use checker::history::visible;
-use checker::verdict::{Coverage, Evidence, Verdict};
+use checker::verdict::{Actor, Coverage, Evidence, Verdict};
 use rundir::crash_message::Alarm;
 use rundir::{DeathRecord, ExitRecord, FaultOutcome, FaultSpan, LowDisk, RunRecord};
 use suite::Suite;
@@ -33,11 +33,7 @@ pub(super) fn stay_up(suite: &Suite, record: &RunRecord) -> Verdict {
             "`crashes: violation` needs to trace every process, and one could not be traced".to_owned(),
         );
     }
-    Verdict::Holds(Coverage {
-        examined: u64::from(suite.system.nodes),
-        unit: "nodes".to_owned(),
-        power: None,
-    })
+    Verdict::Holds(Coverage::new(u64::from(suite.system.nodes), "nodes"))
 }
 
 /// Remarks on the exits and deaths that are no violation.
@@ -144,10 +140,10 @@ fn of_exit(exit: &ExitRecord) -> Evidence {
     // In one line, in which nothing acts on a terminal.
     let lines: Vec<_> = exit.earlier_crash_message().into_iter().chain(lines).map(visible).collect();
     let what = format!("{}; its last log lines: {}", exit.summary(), lines.join(" | "));
-    Evidence { start: exit.at, end: Some(exit.at), who: exit.node.clone(), what }
+    Evidence::event(exit.at, Actor::node(&exit.node), what)
 }
 
 fn of_death(death: &DeathRecord) -> Evidence {
     let what = format!("its process `{}` died by {}", visible(&death.program), visible(&death.signal));
-    Evidence { start: death.at, end: Some(death.at), who: death.node.to_string(), what }
+    Evidence::event(death.at, Actor::node(death.node), what)
 }

@@ -9,7 +9,7 @@ mod absent_nodes;
 use std::collections::BTreeSet;
 
 use checker::history::{Recording, visible};
-use checker::verdict::{Coverage, Evidence, Verdict};
+use checker::verdict::{Actor, Coverage, Evidence, Summary, Verdict};
 use rundir::plan::Plan;
 use rundir::{
     CrashPointHitRecord, EndRecord, Intervention, Nanos, Outage, OutageEnd, RunRecord, Silence, SilentNode,
@@ -163,7 +163,7 @@ fn after_healing(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, heal
         Some(silent) => {
             undecided(format!("the run ended while it was waiting for {} to come back", silent.node))
         }
-        None => Verdict::Holds(Coverage { examined: 1, unit: "recovery".to_owned(), power: None }),
+        None => Verdict::Holds(Coverage::new(1, "recovery")),
     }
 }
 
@@ -189,16 +189,16 @@ fn of_outage(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, healed: 
             seconds(waited_ns)
         ));
     }
-    let repair = if record.repair().is_some() { ". The `repair` of the store file did not help" } else { "" };
-    let remedies = format!("{repair}{}", record.outage.map(what_helped).unwrap_or_default());
+    let repair = record.repair().map(|_| "The `repair` of the store file did not help".to_owned());
+    let remedies = Vec::from_iter(repair.into_iter().chain(record.outage.map(what_helped)));
     let Some(error) = &record.read_outage else {
         return not_recovered(suite, healed, &recorded.history, &remedies);
     };
-    let summary = format!(
-        "no read was answered after everything was healed, although writes were acknowledged{remedies}"
-    );
+    let summary =
+        Summary::from("no read was answered after everything was healed, although writes were acknowledged")
+            .then_all(remedies);
     if !is_outage_confirmed(record) {
-        return undecided(summary);
+        return undecided(summary.to_string());
     }
     let what = format!("read without success: {}", excerpt(error));
     violated(
@@ -206,7 +206,8 @@ fn of_outage(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, healed: 
         vec![Evidence {
             start: healed,
             end: Some(recorded.history.end()),
-            who: "all clients".to_owned(),
+            actor: Actor::other("all clients"),
+            call: None,
             what,
         }],
     )
@@ -264,13 +265,17 @@ fn excuse_for_outage(suite: &Suite, record: &RunRecord) -> Option<String> {
 
 fn evidence_of_hit(hit: &CrashPointHitRecord) -> Evidence {
     let what = format!("{} {} `{}`", hit.how.event(&hit.point), hit.side.word(), visible(&hit.point));
-    Evidence { start: hit.at, end: Some(hit.at), who: stores::ids::list(&hit.nodes), what }
+    let actor = match &hit.nodes[..] {
+        [only] => Actor::node(only),
+        several => Actor::other(stores::ids::list(several)),
+    };
+    Evidence::event(hit.at, actor, what)
 }
 
 /// No write was acknowledged after everything was healed. That says something only if one was tried once the cluster had
 /// had time to elect a leader: a slow workload may not write in so short a time, and its clients may still be waiting
 /// for what they asked before. `remedies` are the sentences on what was tried afterwards.
-pub(super) fn not_recovered(suite: &Suite, healed: u64, history: &Recording, remedies: &str) -> Verdict {
+pub(super) fn not_recovered(suite: &Suite, healed: u64, history: &Recording, remedies: &[String]) -> Verdict {
     let from = healed.saturating_add(suite.quiesce_ns / 2);
     let late = history.operations().skip(history.since(from));
     let tried = late.filter(|call| workloads::is_write(call.op) && !is_between_final_reads(call.op)).count();
@@ -291,11 +296,12 @@ pub(super) fn not_recovered(suite: &Suite, healed: u64, history: &Recording, rem
         ),
     };
     violated(
-        summary + remedies,
+        Summary::from(summary).then_all(remedies),
         vec![Evidence {
             start: healed,
             end: Some(healed.saturating_add(suite.quiesce_ns)),
-            who: "all clients".to_owned(),
+            actor: Actor::other("all clients"),
+            call: None,
             what: "wrote without success".to_owned(),
         }],
     )
@@ -307,17 +313,17 @@ fn what_helped(Outage { waited_ns, end }: Outage) -> String {
     let waited = seconds(waited_ns);
     match end {
         OutageEnd::Waiting if waited_ns < AT_ONCE_NS => {
-            ". Waiting helped as soon as the clients had stopped, so their calls may have \
+            "Waiting helped as soon as the clients had stopped, so their calls may have \
             overloaded the store. If your store may take this long, raise `recovery` or `quiesce`"
                 .to_owned()
         }
         OutageEnd::Waiting => format!(
-            ". Waiting helped, after {waited} more. If your store may take this long, raise `recovery` or `quiesce`"
+            "Waiting helped, after {waited} more. If your store may take this long, raise `recovery` or `quiesce`"
         ),
-        OutageEnd::NotWaiting => format!(". Waiting {waited} more did not help"),
-        OutageEnd::Restart => format!(". Waiting {waited} more did not help, but a restart of all nodes did"),
+        OutageEnd::NotWaiting => format!("Waiting {waited} more did not help"),
+        OutageEnd::Restart => format!("Waiting {waited} more did not help, but a restart of all nodes did"),
         OutageEnd::Nothing => {
-            format!(". Neither waiting {waited} more nor a restart of all nodes from their files helped")
+            format!("Neither waiting {waited} more nor a restart of all nodes from their files helped")
         }
     }
 }

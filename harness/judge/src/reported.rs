@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use checker::history::visible;
 use checker::properties;
 use checker::properties::names::COMMIT_ADVANCES;
-use checker::verdict::{Coverage, Evidence, Verdict};
+use checker::verdict::{Actor, Coverage, Evidence, Verdict};
 use events::checks::{evidence, is_forbidden};
 use events::reported::{Report, Reported};
 use rundir::layout::RunDir;
@@ -60,7 +60,7 @@ pub(super) fn verdict(
 }
 
 fn holds(examined: u64, unit: &str) -> Verdict {
-    Verdict::Holds(Coverage { examined, unit: unit.to_owned(), power: None })
+    Verdict::Holds(Coverage::new(examined, unit))
 }
 
 fn never(dir: &RunDir, recorded: &RecordedRun) -> Verdict {
@@ -68,7 +68,7 @@ fn never(dir: &RunDir, recorded: &RecordedRun) -> Verdict {
         reports(dir).filter(is_forbidden).take(SHOWN_MAX).map(|report| evidence(&report)).collect();
     match found.first() {
         Some(first) => {
-            violated(format!("{} printed a line that its store file lists under `never`", first.who), found)
+            violated(format!("{} printed a line that its store file lists under `never`", first.actor), found)
         }
         None => match skipped_lines(recorded) {
             Some(why) => undecided(why),
@@ -97,7 +97,8 @@ fn commit_advances(record: Option<&RunRecord>) -> Verdict {
     let item = |standing: &rundir::StandingNode| Evidence {
         start: *from,
         end: Some(*until),
-        who: standing.node.to_string(),
+        actor: Actor::node(standing.node),
+        call: None,
         what: format!(
             "reports the commit index {} all the time, while its group goes on to {}",
             standing.index, standing.highest
@@ -125,7 +126,7 @@ impl Trouble {
         let cause = if self.is_excused { ", perhaps because of a fault" } else { "" };
         format!(
             "{} logged at {:.1} s{cause}{more}: {}",
-            self.first.who,
+            self.first.actor,
             self.first.start as f64 / 1e9,
             self.text
         )

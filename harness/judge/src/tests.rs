@@ -128,7 +128,7 @@ fn a_cluster_that_nobody_wrote_to_is_not_accused_of_refusing_writes() {
     let key = Key::new("a");
     let write = || Op::Write { key: key.clone(), value: Value::Int(1) };
     let healed = 1000 * ms;
-    let verdict = |history| not_recovered(&plan().suite, healed, &history, "");
+    let verdict = |history| not_recovered(&plan().suite, healed, &history, &[]);
     assert!(matches!(verdict(history(2500 * ms, write())), Verdict::Violated(_)));
     // Too early to have met a leader, not a write, before the healing.
     assert!(matches!(verdict(history(1500 * ms, write())), Verdict::Inconclusive(_)));

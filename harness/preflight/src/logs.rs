@@ -72,7 +72,7 @@ impl Trial {
                 events::checks::judge(check, &self.facts, &|| Box::new(reports.iter().cloned()))
             {
                 let proof: String =
-                    found.evidence.iter().map(|item| format!("\n  {} {}", item.who, item.what)).collect();
+                    found.evidence.iter().map(|item| format!("\n  {} {}", item.actor, item.what)).collect();
                 mistakes.push(format!("the logs violate `{check}` already: {}{proof}", found.summary));
             }
         }

@@ -169,7 +169,7 @@ mod tests {
     fn a_long_value_is_cut_in_every_report_for_a_ci() {
         let mut run = judged("pages", 1, "differs");
         let summary = format!("read k -> {} was never written", "<p>".repeat(1 << 20));
-        let verdict = Verdict::Violated(checker::verdict::Counterexample { summary, evidence: Vec::new() });
+        let verdict = Verdict::Violated(checker::verdict::Counterexample::new(summary, Vec::new()));
         let expected = judge::Expected::Holds;
         run.checks.push(judge::Check::new("linearizable", expected, verdict));
         let annotation = crate::ci::annotation(&run, None).unwrap();

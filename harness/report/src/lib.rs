@@ -14,7 +14,7 @@ pub mod terminal;
 pub mod timeline;
 
 use checker::verdict::{Verdict, render_in_seconds};
-use judge::proof::with_client_names;
+use judge::proof::client_name;
 use judge::{Check, Judged};
 pub use junit::{FindingCase, NotRun, write as write_junit, write_hunt as write_junit_of_hunt};
 use kept::KeptTally;
@@ -70,13 +70,7 @@ impl Reporter for Silent {
 
 /// The verdict of a check of a run, with its evidence. Ends with a newline.
 pub fn check_text(check: &Check) -> String {
-    let mut verdict = check.verdict.clone();
-    if let Verdict::Violated(found) = &mut verdict {
-        for call in found.evidence.iter_mut().filter(|evidence| evidence.caller().is_some()) {
-            call.who = with_client_names(&call.who);
-        }
-    }
-    render_in_seconds(&check.name, &verdict)
+    render_in_seconds(&check.name, &check.verdict, &client_name)
 }
 
 /// Like [`check_text`], but without the proof if an earlier check of the run has shown the same wrong answer.
@@ -95,7 +89,7 @@ fn have_same_wrong_answer(check: &Check, other: &Check) -> bool {
         return false;
     };
     let [own_calls, other_calls] = [own, other].map(|proof| proof.evidence.iter().map(|call| &call.what));
-    own.evidence.last().is_some_and(|call| call.caller().is_some())
+    own.evidence.last().is_some_and(|call| call.actor.caller().is_some())
         && (own.evidence.last() == other.evidence.last() || own_calls.eq(other_calls))
 }
 

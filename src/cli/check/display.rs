@@ -52,16 +52,15 @@ pub(super) fn of_operations(
         unit: explain::TimeUnit::Milliseconds,
         origin: LineMapping { added: operations.added, first_line: operations.first_line },
         room: operations.room,
+        namer: &|process| operations.names.text(process),
     };
-    let mut explanation = explain::explain(LINEARIZABLE, operations.verdict, &context);
+    let explanation = explain::explain(LINEARIZABLE, operations.verdict, &context);
     let drawn = display
         .html
         .is_some()
-        .then(|| html::draw_operations(&context, &[&explanation.actors], !operations.finals_only));
-    operations.names.in_explanation(&mut explanation);
+        .then(|| html::draw_operations(&context, &[&explanation.entries], !operations.finals_only));
     let text = text(&explanation, display);
-    if let (Some(path), Some((mut chart, tab))) = (&display.html, drawn) {
-        operations.names.in_chart(&mut chart);
+    if let (Some(path), Some((chart, tab))) = (&display.html, drawn) {
         let tab = tab.first().copied().flatten();
         let tally = operations.recording.counts().all();
         let added = operations.added as u64 / 2;
@@ -112,16 +111,15 @@ pub(super) fn of_transactions(
         unit: explain::TimeUnit::Milliseconds,
         origin: LineMapping::default(),
         room,
+        namer: &|process| ProcessNames(&recorded.names).text(process),
     };
     let all = &recorded.transactions;
-    let names = ProcessNames(&recorded.names);
-    let mut explanation = explain::explain(level, verdict, &context);
-    let draw = || html::picture_of_transactions(all, objects, &explanation.actors, recorded.clock);
+    let explanation = explain::explain(level, verdict, &context);
+    let draw =
+        || html::picture_of_transactions(all, objects, &explanation.entries, recorded.clock, context.namer);
     let drawn = display.html.is_some().then(draw);
-    names.in_explanation(&mut explanation);
     let text = text(&explanation, display);
-    if let (Some(path), Some((mut chart, tab))) = (&display.html, drawn) {
-        names.in_chart(&mut chart);
+    if let (Some(path), Some((chart, tab))) = (&display.html, drawn) {
         let count = |fate| all.list.iter().filter(|transaction| transaction.fate == fate).count();
         let calls = || {
             all.list.iter().map(|transaction| {

@@ -11,7 +11,7 @@ use checker::history::formats::{
 use checker::history::{Key, ProcessId, Recording, Tally, Value};
 use checker::linearizability::{self, FailedCas};
 use checker::transactions::Isolation;
-use checker::verdict::{Budget, Caller, Cause, Evidence, Verdict, counted};
+use checker::verdict::{Actor, Budget, Cause, Evidence, Verdict, counted};
 use judge::JudgeLimits;
 use stores::facts::Exercise;
 use util::exit::{Exit, Failure};
@@ -293,6 +293,7 @@ fn judge(
     };
     let mut named = verdict.clone();
     names.in_verdict(&mut named);
+    initial_writes.renumber_calls(&mut named);
     let mut judged = JudgedHistory {
         file: file.clone(),
         format,
@@ -436,8 +437,6 @@ fn initial(
 /// The synthetic writes that stand for initial values. They end before everything else, and do not count as
 /// operations of the recorded history.
 struct InitialWrites {
-    /// The process that made these writes. No other process has this name.
-    process: ProcessId,
     writes: u64,
 }
 
@@ -447,13 +446,13 @@ impl InitialWrites {
         let free = (0..).map(ProcessId).find(|process| !used.contains(process));
         let process = free.unwrap_or(ProcessId(u64::MAX));
         if *initial == Value::Nil {
-            return InitialWrites { process, writes: 0 };
+            return InitialWrites { writes: 0 };
         }
         let keys = recorded.recording.keys();
         let writes = keys.iter().map(|key| specification.before(key, initial));
         recorded.recording.begin_with(process, writes);
         recorded.finals.iter_mut().for_each(|at| *at += keys.len());
-        InitialWrites { process, writes: keys.len() as u64 }
+        InitialWrites { writes: keys.len() as u64 }
     }
 
     /// The events that these writes take at the front of the history.
@@ -461,17 +460,25 @@ impl InitialWrites {
         self.writes as usize * 2
     }
 
+    /// Counts the positions of the calls among the recorded events alone. An initial value has none.
+    fn renumber_calls(&self, verdict: &mut Verdict) {
+        let Verdict::Violated(counterexample) = verdict else { return };
+        for evidence in &mut counterexample.evidence {
+            evidence.call = evidence.call.and_then(|call| call.checked_sub(self.events()));
+        }
+    }
+
     fn take_out(&self, verdict: &mut Verdict) {
         if self.writes == 0 {
             return;
         }
-        let name = Caller::new(self.process.0).to_string();
         match verdict {
             Verdict::Holds(coverage) => coverage.examined = coverage.examined.saturating_sub(self.writes),
             Verdict::Violated(counterexample) => {
-                let theirs = |evidence: &&mut Evidence| evidence.who == name;
+                let theirs =
+                    |evidence: &&mut Evidence| evidence.call.is_some_and(|call| call < self.events());
                 for evidence in counterexample.evidence.iter_mut().filter(theirs) {
-                    evidence.who = Evidence::INITIALLY.to_owned();
+                    evidence.actor = Actor::InitialValue;
                     evidence.end = Some(evidence.start);
                 }
             }

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use checker::history::formats::{CasFailure, Clock, Format, Keys, NilReads};
 use checker::history::visible;
 use checker::properties::names::LINEARIZABLE;
-use checker::verdict::{Cause, Counterexample, Evidence, Verdict, counted, render, render_since};
+use checker::verdict::{Actor, Cause, Counterexample, Verdict, counted, render, render_since};
 use report::{Style, explain, terminal};
 use serde_json::json;
 use util::exit::Exit;
@@ -266,16 +266,16 @@ fn shortened(verdict: &Verdict) -> (Verdict, usize) {
 /// A violation in a history without times: the lines of the file take their place.
 fn by_lines(property: &str, counterexample: &Counterexample) -> String {
     let mut text = format!("{property}: VIOLATED\n  {}\n", counterexample.summary);
-    let rows: Vec<(String, &str, &str)> = counterexample
+    let rows: Vec<(String, String, &str)> = counterexample
         .evidence
         .iter()
         .map(|evidence| {
             let lines = match evidence.end {
-                _ if evidence.who == Evidence::INITIALLY => String::new(),
+                _ if evidence.actor == Actor::InitialValue => String::new(),
                 Some(end) => format!("lines {} .. {end}", evidence.start),
                 None => format!("lines {} .. open", evidence.start),
             };
-            (lines, evidence.who.as_str(), evidence.what.as_str())
+            (lines, evidence.actor.to_string(), evidence.what.as_str())
         })
         .collect();
     let widths = (

@@ -112,7 +112,7 @@ impl<'h> Spelling<'h> {
                     let unexplained = self.pieces.unexplained(state);
                     let why =
                         format!("{} shows {unexplained}, which nobody ever tried to put there", calls[by]);
-                    return Err(Unclear::Contradiction(Contradiction { calls: vec![by], why }));
+                    return Err(Unclear::Contradiction(Contradiction::new(vec![by], why)));
                 }
             };
             if let Some(seen) = above.and_then(|at| self.seen.get_mut(&at)) {
@@ -214,7 +214,7 @@ fn disagree(calls: &[Call<'_>], a: usize, b: usize, append: Append<'_>) -> Uncle
         true => format!("{first} shows {element} twice, and it was appended once"),
         false => format!("{first} and {second} disagree on the elements before {element}"),
     };
-    Unclear::Contradiction(Contradiction { calls: vec![a, b, append.at], why })
+    Unclear::Contradiction(Contradiction::new(vec![a, b, append.at], why))
 }
 
 /// The calls of the key, translated into operations on a register.
@@ -243,7 +243,7 @@ impl RegisterCalls {
         let register = self.calls(calls);
         let names: Vec<(String, String)> =
             found.calls.iter().map(|&at| (register[at].to_string(), calls[at].to_string())).collect();
-        Contradiction { why: reworded(&found.why, &names), ..found }
+        Contradiction { why: found.why.map_words(|words| reworded(words, &names)), ..found }
     }
 }
 

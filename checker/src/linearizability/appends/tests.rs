@@ -45,7 +45,7 @@ fn judged(owned: &[Owned]) -> KeyResult {
 
 fn why(owned: &[Owned]) -> String {
     match judged(owned) {
-        KeyResult::Violated(found) => found.why,
+        KeyResult::Violated(found) => found.why.to_string(),
         other => panic!("{other:?}"),
     }
 }

@@ -42,7 +42,9 @@ fn halves_of_two_writes_are_a_circle() {
         "each register alone can be explained"
     );
     match judge(&calls, &unlimited()) {
-        KeyResult::Violated(found) => assert!(found.why.ends_with(", and after it"), "{}", found.why),
+        KeyResult::Violated(found) => {
+            assert!(found.why.to_string().ends_with(", and after it"), "{}", found.why)
+        }
         other => panic!("{other:?}"),
     }
     let whole = [write(1, 1, 10), write(2, 1, 10), read(2, 2, 11, 12), read(2, 2, 11, 12)];

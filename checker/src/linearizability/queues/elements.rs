@@ -92,7 +92,7 @@ impl<'c, 'h> Elements<'c, 'h> {
 
     fn add(&mut self, put: Option<usize>, takes: &[usize]) -> Result<(), Contradiction> {
         let calls = self.calls;
-        let refuse = |picked: Vec<usize>, why: String| Err(Contradiction { calls: picked, why });
+        let refuse = |picked: Vec<usize>, why: String| Err(Contradiction::new(picked, why));
         match (put, takes) {
             (None, []) => Ok(()),
             (None, &[take, ..]) => {
@@ -170,7 +170,7 @@ impl<'c, 'h> Elements<'c, 'h> {
                 of(b.take.by)
             ),
         };
-        Contradiction { calls: picked, why }
+        Contradiction::new(picked, why)
     }
 
     /// Gives every element that must have been taken unseen an unknown dequeue that may have done it; or says which ones
@@ -225,7 +225,7 @@ impl<'c, 'h> Elements<'c, 'h> {
             needed.len(),
             needed.len() - 1
         );
-        Contradiction { calls: picked, why }
+        Contradiction::new(picked, why)
     }
 
     /// The times at which an element was there for certain: after its put returned and before its take began.
@@ -294,7 +294,7 @@ impl<'c, 'h> Elements<'c, 'h> {
                 },
                 _ => format!("at every moment one of {} elements was there", cover.len()),
             };
-            Some(Contradiction { calls: picked, why: format!("{call} found nothing, but {there}") })
+            Some(Contradiction::new(picked, format!("{call} found nothing, but {there}")))
         })
     }
 

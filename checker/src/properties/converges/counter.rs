@@ -6,7 +6,7 @@ use super::{KeyCalls, Read};
 use crate::history::{Operation, Value};
 use crate::model::change;
 use crate::properties::by_key::{answer, precedes, undecided, violated};
-use crate::verdict::Verdict;
+use crate::verdict::{Summary, Verdict};
 
 /// The sum that a read shows. A counter that nobody has changed may be absent.
 pub(super) fn sum(seen: &Value) -> Option<i128> {
@@ -150,10 +150,12 @@ fn fits_updates(calls: &KeyCalls<'_, '_>, read: &Read<'_, '_>, kind: &str) -> Re
     if (least..=most).contains(&seen) {
         return Ok(());
     }
-    let mut summary =
-        format!("the acknowledged updates add up to {certain}, but {} saw {seen}", read.named(kind));
+    let mut summary = Summary::from(format!(
+        "the acknowledged updates add up to {certain}, but {} saw {seen}",
+        read.named(kind)
+    ));
     if least < most {
-        summary += &format!(". With the updates of unknown outcome, {least} to {most} is possible");
+        summary = summary.then(format!("With the updates of unknown outcome, {least} to {most} is possible"));
     }
     Err(violated(summary, &[read.call]))
 }

@@ -7,7 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::{KeyCalls, Read};
 use crate::history::{Op, Operation, Value};
 use crate::properties::by_key::{items, precedes, undecided, violated};
-use crate::verdict::{PERHAPS_UNKNOWN, Verdict};
+use crate::verdict::{PERHAPS_UNKNOWN, Summary, Verdict};
 
 /// The element that an update adds.
 fn element<'h>(update: &Operation<'h>) -> Option<&'h Value> {
@@ -50,7 +50,7 @@ impl<'c, 'h> Adds<'c, 'h> {
         match self.0.get(element) {
             None => Err(violated(format!("{}, but no client added it", shows()), &[read.call])),
             Some(add) if add.failed() => Err(violated(
-                format!("{}, but its add failed. {PERHAPS_UNKNOWN}", shows()),
+                Summary::from(format!("{}, but its add failed", shows())).then(PERHAPS_UNKNOWN),
                 &[add, read.call],
             )),
             Some(add) if read.ends_before(add) => {

@@ -11,7 +11,7 @@ use crate::properties::by_key::{undecided, violated};
 use crate::transactions::{
     Consistency, Element, Fate, Isolation, MicroOp, Objects, Transaction, Transactions,
 };
-use crate::verdict::{Coverage, Verdict, counted};
+use crate::verdict::{Coverage, Summary, Verdict, counted};
 
 /// The time by which the keys of one node may be out of step, as those of several shards are.
 const SKEW_NS: u64 = 250_000_000;
@@ -49,11 +49,7 @@ impl Kept {
         if self.unread == self.all {
             return undecided("no committed update was read at the end".to_owned());
         }
-        Verdict::Holds(self.qualify(Coverage {
-            examined: self.all,
-            unit: "committed updates".to_owned(),
-            power: None,
-        }))
+        Verdict::Holds(self.qualify(Coverage::new(self.all, "committed updates")))
     }
 }
 
@@ -87,11 +83,11 @@ pub(super) fn judge(
     let Some(&(writer, element, reader)) = lost.first() else { return Ok(kept) };
     let (key, value) = &all.elements[element.0 as usize];
     let verb = if objects == Objects::Lists { "appended" } else { "wrote" };
-    let summary = format!(
-        "lost commit: a committed transaction {verb} {value} to key {}, and no final read shows it. The store lost at least {}",
+    let summary = Summary::from(format!(
+        "lost commit: a committed transaction {verb} {value} to key {}, and no final read shows it",
         all.keys[*key as usize],
-        counted(lost.len() as u64, "committed updates")
-    );
+    ))
+    .then(format!("The store lost at least {}", counted(lost.len() as u64, "committed updates")));
     Err(violated(summary, &[&run.history.operation(writer), &run.history.operation(reader)]))
 }
 

@@ -8,11 +8,11 @@ use std::collections::BTreeMap;
 
 use vocabulary::lease::{self, GRANT};
 
-use super::{Disturbances, LeaseCalls, answered_at, finds_it_gone, finds_the_key, seconds};
+use super::{Disturbances, LeaseCalls, answered_at, finds_it_gone, finds_the_key, seconds, violated};
 use crate::history::{Key, Operation};
 use crate::properties::PackedRun;
-use crate::properties::by_key::{precedes, violated};
-use crate::verdict::Verdict;
+use crate::properties::by_key::precedes;
+use crate::verdict::{LeaseViolation, Verdict};
 
 pub(super) struct Returns<'h> {
     disturbances: &'h Disturbances,
@@ -71,13 +71,13 @@ impl<'h> Returns<'h> {
                 let had_the_key = sightings.iter().any(|read| read.node == gone.node && precedes(read, gone));
                 if (had_the_key || self.has_caught_up(gone, grant)) && self.has_caught_up(seen, gone) {
                     let summary = format!(
-                        "{} {} a read found no key, and another read found the key {} later, \
+                        "{} came back after it had expired: a read found no key, and another read found the key {} later, \
                          although nobody had granted or renewed the lease in between",
                         lease.key,
-                        super::LeaseViolation::CameBack.words(),
                         seconds(seen.invoked.time.saturating_sub(gone.invoked.time))
                     );
-                    self.proven = Some(violated(summary, &[grant, gone, seen]));
+                    self.proven =
+                        Some(violated(LeaseViolation::CameBack, summary.into(), [grant, gone, seen]));
                 }
             }
         }

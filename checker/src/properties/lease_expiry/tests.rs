@@ -80,6 +80,15 @@ fn a_lease_that_is_gone_within_its_ttl_has_expired_early() {
 }
 
 #[test]
+fn a_violation_has_the_broken_promise_and_its_calls() {
+    let calls = [grant(0..10), read(490..500, Value::Nil)];
+    let verdict = judged_with(&calls, &Params::default(), &Disturbances::default()).verdict;
+    let Verdict::Violated(found) = verdict else { panic!("{verdict:?}") };
+    assert_eq!(found.kind, ViolationKind::Lease { violation: LeaseViolation::ExpiredEarly });
+    assert_eq!(Vec::from_iter(found.evidence.iter().map(|item| item.call)), [Some(0), Some(2)]);
+}
+
+#[test]
 fn a_read_before_the_grant_neither_hides_an_early_expiry_nor_is_one() {
     let calls = [read(0..50, Value::Nil), grant(10..20), read(490..500, Value::Nil)];
     assert_eq!(violation(&calls[..2]), None);

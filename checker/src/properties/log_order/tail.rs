@@ -11,7 +11,7 @@ use super::calls::{LogCalls, Poll};
 use super::{Log, Shown};
 use crate::history::visible;
 use crate::params::Params;
-use crate::verdict::{Verdict, counted};
+use crate::verdict::{Summary, Verdict, counted};
 
 /// Which final polls must reach the end.
 #[derive(Clone, Copy)]
@@ -76,9 +76,7 @@ fn reach_the_end(finals: &[&Poll<'_>], node: Option<&str>, log: &Log<'_>) -> Res
     let end = end.ok_or_else(|| undecided(format!("{place} was not read to its end")))?;
     let mut gone = log.messages.range(end.from..).filter(|(_, shown)| precedes(&shown.call, &end.call));
     let Some((offset, Shown { message, call })) = gone.next() else { return Ok(()) };
-    let summary = format!(
-        "{message} at offset {offset} is gone: {place} ends before it. The final polls miss {}",
-        counted(gone.count() as u64 + 1, "messages")
-    );
+    let summary = Summary::from(format!("{message} at offset {offset} is gone: {place} ends before it"))
+        .then(format!("The final polls miss {}", counted(gone.count() as u64 + 1, "messages")));
     Err(violated(summary, &[call, &end.call]))
 }

@@ -5,7 +5,7 @@ use crate::history::{Operation, Value};
 use crate::properties::PackedRun;
 use crate::properties::by_key::{answer, argument, is_final, judge_keys, precedes, undecided, violated};
 use crate::properties::converges::Increments;
-use crate::verdict::{Budget, Verdict};
+use crate::verdict::{Budget, Summary, Verdict};
 
 /// Violated if every final read of a counter lacks updates that were acknowledged, or that an earlier read saw.
 pub(in crate::properties) fn judge(run: &PackedRun<'_>, durable: Durable, budget: &Budget<'_>) -> Verdict {
@@ -55,9 +55,10 @@ fn loss(calls: &[Operation<'_>], read: &Operation<'_>) -> Option<Verdict> {
         return None;
     }
     let latest = certain.into_iter().rfind(|call| amount(call).is_some_and(|by| by.signum() == direction))?;
-    let summary = format!(
-        "lost update: the acknowledged updates of {} add up to {sum}, but the final read saw {seen}. No update of unknown outcome explains that",
+    let summary = Summary::from(format!(
+        "lost update: the acknowledged updates of {} add up to {sum}, but the final read saw {seen}",
         read.op.key()
-    );
+    ))
+    .then("No update of unknown outcome explains that");
     Some(violated(summary, &[latest, read]))
 }

@@ -31,7 +31,7 @@ pub(super) fn loss<'h>(history: &Recording, updates: &[Call<'h>], read: Call<'h>
         }
         (None, None) => (last, format!("damaged value: after {last}, the final read returned {seen}")),
     };
-    Some((vec![*update, read], Contradiction { calls: vec![0, 1], why }))
+    Some((vec![*update, read], Contradiction::new(vec![0, 1], why)))
 }
 
 fn writes(op: &Op, wanted: &Value) -> bool {

@@ -8,6 +8,7 @@ use rustc_hash::FxHashMap;
 use super::Loss;
 use crate::history::{Op, Value};
 use crate::linearizability::{Call, Contradiction, OPEN};
+use crate::verdict::Summary;
 
 /// The certain updates of a register.
 pub(super) struct Timeline<'c, 'h> {
@@ -59,13 +60,14 @@ impl<'c, 'h> Timeline<'c, 'h> {
     pub(super) fn rolled_back(&self) -> Loss<'h> {
         self.certain.iter().find_map(|cas| {
             let (writer, missed) = self.missed_by(cas)?;
-            let why = format!(
-                "lost write: {missed} had replaced {}, and later {cas} succeeded. So the store dropped one of these two updates",
+            let why = Summary::from(format!(
+                "lost write: {missed} had replaced {}, and later {cas} succeeded",
                 cas.observes()?
-            );
+            ))
+            .then("So the store dropped one of these two updates");
             let proof: Vec<Call<'h>> = writer.into_iter().chain([missed, *cas]).copied().collect();
             let calls = (0..proof.len()).collect();
-            Some((proof, Contradiction { calls, why }))
+            Some((proof, Contradiction::new(calls, why)))
         })
     }
 

@@ -2,9 +2,9 @@
 
 use super::*;
 
-fn unit(verdict: &Verdict) -> &str {
+fn unit(verdict: &Verdict) -> String {
     let Verdict::Holds(coverage) = verdict else { panic!("{verdict:?}") };
-    &coverage.unit
+    [std::slice::from_ref(&coverage.unit), &coverage.remarks].concat().join("; ")
 }
 
 const TWO_WRITES: &str = "1 invoke write r 1\n1 ok\n1 invoke write r 2\n1 ok";

@@ -4,9 +4,10 @@ use super::facts::Facts;
 use super::graph::Link;
 use super::search::{Conflict, Cycle};
 use crate::transactions::anomaly::{Anomaly, FoundAnomaly, Time};
-use crate::transactions::explain::{called, conclusion, held};
+use crate::transactions::explain::{called, held};
 use crate::transactions::graph::DependencyKind;
 use crate::transactions::{MicroOp, Transactions};
+use crate::verdict::Dependency;
 
 /// The anomaly that a conflict without free choices proves.
 pub(super) fn anomaly(all: &Transactions, facts: &Facts, conflict: &Conflict) -> FoundAnomaly {
@@ -23,11 +24,17 @@ pub(super) fn anomaly(all: &Transactions, facts: &Facts, conflict: &Conflict) ->
         .filter(|transaction| !transactions.contains(transaction))
         .collect();
     transactions.extend(others);
-    let label = |number: u32| {
-        format!("T{}", transactions.iter().take_while(|transaction| **transaction != number).count() + 1)
-    };
-    let reasons = arrows(&links).map(|(link, next)| reason(all, facts, link, next.from, &label) + ". ");
-    let mut why = reasons.collect::<String>() + conclusion(links.len());
+    let number =
+        |wanted: u32| transactions.iter().take_while(|transaction| **transaction != wanted).count() + 1;
+    let label = |transaction: u32| format!("T{}", number(transaction));
+    let cycle = arrows(&links).map(|(link, next)| Dependency {
+        from: number(link.from),
+        to: number(next.from),
+        relation: link.kind.relation(),
+        why: reason(all, facts, link, next.from, &label),
+    });
+    let mut found =
+        FoundAnomaly::of_cycle(name(&links, conflict.time), transactions.clone(), cycle.collect());
     if let Some((first, second)) =
         assumed.map(|(first, second)| (&facts.versions[first], &facts.versions[second]))
         && let Some(((earlier, _), (later, _))) = first.write.zip(second.write)
@@ -35,11 +42,11 @@ pub(super) fn anomaly(all: &Transactions, facts: &Facts, conflict: &Conflict) ->
         let earlier = label(earlier);
         let later = label(later);
         let key = called(all, first.key);
-        why += &format!(
-            ". That assumes that {earlier} wrote {key} before {later} did, but the other order has a cycle too"
-        );
+        found.why = found.why.then(format!(
+            "That assumes that {earlier} wrote {key} before {later} did, but the other order has a cycle too"
+        ));
     }
-    FoundAnomaly { anomaly: name(&links, conflict.time), transactions, why }
+    found
 }
 
 /// Each link of a cycle with the next one.

@@ -8,7 +8,7 @@ use crate::transactions::anomaly::{Anomaly, FoundAnomaly};
 use crate::transactions::explain::{called, element, held};
 use crate::transactions::watch::BudgetWatch;
 use crate::transactions::{Consistency, Element, Fate, Isolation, MicroOp, Transactions};
-use crate::verdict::{Cause, PERHAPS_UNKNOWN};
+use crate::verdict::{Cause, PERHAPS_UNKNOWN, Summary};
 
 /// A state of a register that other transactions may read.
 #[derive(Default)]
@@ -105,9 +105,9 @@ fn writes(all: &Transactions, watch: &mut BudgetWatch<'_>) -> Result<Vec<Option<
 }
 
 impl Reader<'_> {
-    fn note(&mut self, anomaly: Anomaly, transactions: &[u32], why: impl FnOnce() -> String) {
+    fn note<S: Into<Summary>>(&mut self, anomaly: Anomaly, transactions: &[u32], why: impl FnOnce() -> S) {
         if self.level.forbids(anomaly) && self.found.iter().all(|known| known.anomaly != anomaly) {
-            self.found.push(FoundAnomaly { anomaly, transactions: transactions.to_vec(), why: why() });
+            self.found.push(FoundAnomaly::direct(anomaly, transactions.to_vec(), why()));
         }
     }
 
@@ -156,7 +156,8 @@ impl Reader<'_> {
             self.note(Anomaly::LostUpdate, &[first, number], || {
                 let key = called(all, key);
                 let seen = held(all, seen);
-                format!("T1 and T2 both read {key} as {seen} and then wrote it. Neither saw the write of the other")
+                Summary::from(format!("T1 and T2 both read {key} as {seen} and then wrote it"))
+                    .then("Neither saw the write of the other")
             });
         }
     }
@@ -181,7 +182,8 @@ impl Reader<'_> {
             }
         } else if fate == Fate::Aborted {
             self.note(Anomaly::G1a, &pair, || {
-                format!("{}, but T1, which wrote that, was reported as failed. {PERHAPS_UNKNOWN}", read("T2"))
+                Summary::from(format!("{}, but T1, which wrote that, was reported as failed", read("T2")))
+                    .then(PERHAPS_UNKNOWN)
             });
         } else if write.last != value {
             self.note(Anomaly::G1b, &pair, || {

@@ -7,7 +7,7 @@ fn described(transactions: &Transactions) -> (String, Vec<String>) {
     let Verdict::Violated(found) = judge(transactions, Consistency::StrictSerializable) else {
         panic!("nothing is wrong with {transactions:?}");
     };
-    (found.summary, found.evidence.into_iter().map(|evidence| evidence.who).collect())
+    (found.summary, found.evidence.into_iter().map(|evidence| evidence.actor.to_string()).collect())
 }
 
 #[test]
@@ -123,26 +123,22 @@ fn a_short_proof_by_the_clock_comes_before_a_long_one_without() {
 }
 
 #[test]
-fn the_dependencies_of_a_cycle_can_be_read_from_its_sentence() {
-    let skew = concurrent(&["[:r x []] [:append y 1]", "[:r y []] [:append x 1]"]);
-    let stale = serial(&["[:append x 1]", "[:r x []]"]);
-    let dirty = concurrent(&["[:append x 1] [:r y [1]]", "[:append y 1] [:r x [1]]"]);
-    for (transactions, kinds) in [(skew, ["rw", "rw"]), (stale, ["rw", "realtime"]), (dirty, ["wr", "wr"])] {
-        let Verdict::Violated(found) = judge(&transactions, Consistency::StrictSerializable) else {
-            panic!()
-        };
-        let described = dependencies(&found);
-        assert_eq!(
-            described.iter().map(|dependency| dependency.kind).collect::<Vec<_>>(),
-            kinds,
-            "{found:?}"
-        );
-        assert_eq!((&described[1].from[..], &described[1].to[..]), ("T2", "T1"));
-        assert!(found.summary.contains(&described[0].why));
-    }
-    let Verdict::Violated(found) = judge(&concurrent(&["[:r x [7]]"]), Consistency::StrictSerializable)
-    else {
-        panic!()
+fn a_cycle_comes_with_its_dependencies() {
+    use crate::verdict::Relation::{Realtime, Rw, Wr};
+    use crate::verdict::ViolationKind;
+
+    let edges = |transactions: Transactions| {
+        let verdict = judge(&transactions, Consistency::StrictSerializable);
+        assert_eq!(serde_json::from_value::<Verdict>(serde_json::json!(verdict)).unwrap(), verdict);
+        let Verdict::Violated(found) = verdict else { panic!("{verdict:?}") };
+        let ViolationKind::Anomaly { cycle, .. } = &found.kind else { panic!("{found:?}") };
+        assert!(cycle.iter().all(|edge| found.summary.contains(&edge.why)), "{found:?}");
+        Vec::from_iter(cycle.iter().map(|edge| (edge.from, edge.relation, edge.to)))
     };
-    assert_eq!(dependencies(&found), []);
+    let skew = concurrent(&["[:r x []] [:append y 1]", "[:r y []] [:append x 1]"]);
+    assert_eq!(edges(skew), [(1, Rw, 2), (2, Rw, 1)]);
+    assert_eq!(edges(serial(&["[:append x 1]", "[:r x []]"])), [(1, Rw, 2), (2, Realtime, 1)]);
+    let dirty = concurrent(&["[:append x 1] [:r y [1]]", "[:append y 1] [:r x [1]]"]);
+    assert_eq!(edges(dirty), [(1, Wr, 2), (2, Wr, 1)]);
+    assert_eq!(edges(concurrent(&["[:r x [7]]"])), []);
 }

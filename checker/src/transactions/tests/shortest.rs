@@ -138,7 +138,7 @@ fn no_cycle_is_shorter_than_the_one_that_is_shown() {
         if found.iter().any(direct) {
             continue;
         }
-        for FoundAnomaly { anomaly, transactions: shown, why } in found {
+        for FoundAnomaly { anomaly, transactions: shown, why, .. } in found {
             if anomaly == Anomaly::LostUpdate {
                 continue;
             }

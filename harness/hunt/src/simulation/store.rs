@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
-use checker::verdict::{Counterexample, Evidence, Verdict};
+use checker::verdict::{Actor, Counterexample, Evidence, Verdict};
 use episodes::coverage::ArmedPoints;
 use judge::{Check, Exercised, Expected, Judged};
 use nemesis::traits;
@@ -97,9 +97,8 @@ impl Recording {
         if bug.needs.iter().all(|need| had.contains(need))
             && self.violations.iter().all(|check| check.name != bug.check)
         {
-            let evidence =
-                vec![Evidence { start: at, end: Some(at), who: "n1".to_owned(), what: String::new() }];
-            let verdict = Verdict::Violated(Counterexample { summary: "scripted".to_owned(), evidence });
+            let evidence = vec![Evidence::event(at, Actor::node("n1"), String::new())];
+            let verdict = Verdict::Violated(Counterexample::new("scripted", evidence));
             self.violations.push(Check::new(bug.check, Expected::Holds, verdict));
         }
     }

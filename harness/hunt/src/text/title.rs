@@ -4,11 +4,12 @@
 //! needed.
 
 use checker::history::visible;
-use checker::properties::LeaseViolation;
 use checker::properties::names;
+use checker::verdict::LeaseViolation;
 use judge::{NODES_STAY_UP, RECOVERS, ReplicaDamage};
 use nemesis::traits::{self, FaultClass};
 use report::terminal::shorten;
+use rundir::older_releases;
 use suite::{Language, localized};
 
 use super::stored_phrases::translated;
@@ -193,7 +194,9 @@ impl Finding {
 
     fn violation(&self, check: &str, language: Language) -> String {
         let proof = self.violated.iter().find(|(name, _)| name == check && check == names::LEASE_EXPIRY);
-        let (zh, en) = match proof.and_then(|(_, proof)| LeaseViolation::from_summary(proof)) {
+        let lease = proof
+            .and_then(|(_, proof)| self.lease.or_else(|| older_releases::verdicts::lease_violation(proof)));
+        let (zh, en) = match lease {
             Some(LeaseViolation::ExpiredEarly) => ("租约提前过期", "A lease expired too early"),
             Some(LeaseViolation::DidNotExpire) => ("租约始终没有过期", "A lease did not expire"),
             Some(LeaseViolation::CameBack) => ("已过期的租约再次出现", "An expired lease came back"),

@@ -2,7 +2,7 @@
 //!
 //! Invariant: a follower is judged only if another follower lists the members rightly. In some stores only the leader knows them.
 
-use checker::verdict::{Evidence, Verdict};
+use checker::verdict::{Actor, Evidence, Summary, Verdict};
 use rundir::audit::{MemberList, Removal};
 use rundir::plan::Plan;
 use rundir::{FaultOutcome, FaultSpan, older_releases};
@@ -57,15 +57,18 @@ pub(super) fn unproven_removal(plan: &Plan, recorded: &RecordedRun) -> Option<St
 pub(super) fn violation(removal: &Removal) -> Option<Verdict> {
     let (node, wrong) = wrong_member_list(removal)?;
     let removed = removal.node;
-    let summary = format!(
-        "{node} lists {removed} as a voter, although {removed} was removed and never added again. {node} has the writes that came after \
-         the removal, and has kept to this answer for 15 s or more. Nodes with different members can form two majorities. If `membership` may lag \
-         that long, state `catch-up` in the store file"
-    );
+    let summary = Summary::from(format!(
+        "{node} lists {removed} as a voter, although {removed} was removed and never added again"
+    ))
+    .then(format!(
+        "{node} has the writes that came after the removal, and has kept to this answer for 15 s or more. Nodes with different \
+         members can form two majorities. If `membership` may lag that long, state `catch-up` in the store file"
+    ));
     let change = Evidence {
         start: removal.start,
         end: Some(removal.end),
-        who: "the harness".to_owned(),
+        actor: Actor::other("the harness"),
+        call: None,
         what: format!("remove-member {removed}, confirmed by the leader"),
     };
     let mut evidence = vec![change];
@@ -80,7 +83,8 @@ pub(super) fn answer(who: NodeId, members: &MemberList) -> Evidence {
     Evidence {
         start: members.until,
         end: Some(members.until),
-        who: who.to_string(),
+        actor: Actor::node(who),
+        call: None,
         what: format!("membership -> {}", list(&members.voters)),
     }
 }

@@ -3,7 +3,7 @@
 //! Invariant: only a lasting disagreement is a violation. A change may have an unknown outcome, and a store may remove a node by
 //! itself, so the faults of the run do not determine the members.
 
-use checker::verdict::Verdict;
+use checker::verdict::{Summary, Verdict};
 use rundir::audit::{MemberList, Members};
 use stores::ids::list;
 use stores::system::NodeId;
@@ -73,11 +73,13 @@ pub fn lasting_missing_member(members: &Members) -> Option<MissingMember<'_>> {
 
 pub(super) fn violation(members: &Members) -> Option<Verdict> {
     let MissingMember { member, lacking: lacking @ (node, _), others } = lasting_missing_member(members)?;
-    let summary = format!(
-        "{node} does not list {member} as a member, although {member} is a voter according to {}. The nodes have kept to these \
-         answers for 15 s or more after the healing. Nodes with different members can form two majorities. If `membership` may \
-         lag that long, state `catch-up` in the store file",
+    let summary = Summary::from(format!(
+        "{node} does not list {member} as a member, although {member} is a voter according to {}",
         list(&Vec::from_iter(others.iter().map(|(other, _)| *other)))
+    ))
+    .then(
+        "The nodes have kept to these answers for 15 s or more after the healing. Nodes with different members can form two \
+         majorities. If `membership` may lag that long, state `catch-up` in the store file",
     );
     Some(violated(
         summary,

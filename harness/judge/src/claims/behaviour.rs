@@ -4,7 +4,7 @@
 //! node's trace are whole.
 
 use checker::trace::{SnapshotState, Trace, TracedNode};
-use checker::verdict::{Evidence, Verdict};
+use checker::verdict::{Actor, Evidence, Verdict};
 use events::{Followed, Happening};
 use script::model::Script;
 use stores::system::Role;
@@ -57,7 +57,8 @@ pub(super) fn judge(
             let evidence = Evidence {
                 start: first.at,
                 end: Some(first.at),
-                who: first.node.clone(),
+                actor: Actor::node(&first.node),
+                call: None,
                 what: first.what.clone(),
             };
             Ok(violated(format!("{} {}, which it was never to do", first.node, first.what), vec![evidence]))
@@ -84,7 +85,7 @@ pub(super) fn judge(
 fn nothing(recorded: &RecordedRun) -> Evidence {
     let end = recorded.trace.events.last().map(|event| event.time);
     let what = format!("{} events, none of them meant", recorded.trace_events);
-    Evidence { start: 0, end, who: "all nodes".to_owned(), what }
+    Evidence::period(0, end, Actor::other("all nodes"), what)
 }
 
 /// An event that a claim may mean.

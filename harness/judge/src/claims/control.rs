@@ -5,7 +5,7 @@
 
 use std::path::PathBuf;
 
-use checker::verdict::Evidence;
+use checker::verdict::{Actor, Evidence};
 use rundir::layout::RunDir;
 use serde::{Deserialize, Serialize};
 use suite::{Claim, Degrades, Factor, Suite, WorseDirection};
@@ -83,8 +83,7 @@ pub(super) fn degrades(
         return Ok(JudgedClaim { verdict: holds(1, format!("comparison: {description}")), figure });
     }
     let end = recorded.history.end();
-    let evidence =
-        Evidence { start: 0, end: Some(end), who: "all clients".to_owned(), what: description.clone() };
+    let evidence = Evidence::period(0, Some(end), Actor::other("all clients"), description.clone());
     Ok(violated(format!("{description}, and {}", claimed(*factor)), vec![evidence]).into())
 }
 

@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use checker::history::{Key, Operation, Reply};
-use checker::verdict::Evidence;
+use checker::verdict::{Actor, Evidence};
 use events::moment::Moment;
 use suite::{Liveness, ProgressKind, duration_text};
 
@@ -230,7 +230,8 @@ fn shown(stretch: Stretch) -> Evidence {
     Evidence {
         start: stretch.from,
         end: Some(stretch.to),
-        who: "all clients".to_owned(),
+        actor: Actor::other("all clients"),
+        call: None,
         what: format!("{} attempts, {end}", stretch.asked),
     }
 }
@@ -374,7 +375,7 @@ fn elected_within(claim: &Liveness, window: Window, recorded: &RecordedRun) -> R
             }
             let end = found.as_ref().map_or(window.to, |(at, _)| *at);
             let what = found.map_or_else(|| "no node is elected".to_owned(), |(_, what)| what);
-            let evidence = Evidence { start: window.from, end: Some(end), who: "all nodes".to_owned(), what };
+            let evidence = Evidence::period(window.from, Some(end), Actor::other("all nodes"), what);
             Ok(violated(format!("no node was elected within {bound}"), vec![evidence]).into())
         }
     }
@@ -384,7 +385,7 @@ fn nobody_elected(claim: &Liveness, window: Window, recorded: &RecordedRun) -> R
     let bound = duration_text(claim.bound_ns);
     match first_election(window, recorded)? {
         Some((at, what)) if at - window.from < claim.bound_ns => {
-            let evidence = Evidence { start: at, end: Some(at), who: "trace".to_owned(), what };
+            let evidence = Evidence::event(at, Actor::other("trace"), what);
             let summary = format!("a node was elected after {}, within {bound}", seconds(at - window.from));
             Ok(violated(summary, vec![evidence]).into())
         }

@@ -133,7 +133,7 @@ fn labelled<'r>(label: &str, recorded: &'r RecordedRun) -> Result<&'r StepRecord
 }
 
 fn holds(examined: u64, unit: String) -> Verdict {
-    Verdict::Holds(Coverage { examined, unit, power: None })
+    Verdict::Holds(Coverage::new(examined, unit))
 }
 
 /// A claim that holds by this measurement.
@@ -142,7 +142,7 @@ fn measured(figure: Figure, examined: u64, unit: String) -> JudgedClaim {
 }
 
 fn violated(summary: String, evidence: Vec<Evidence>) -> Verdict {
-    Verdict::Violated(Counterexample { summary, evidence })
+    Verdict::Violated(Counterexample::new(summary, evidence))
 }
 
 /// A time of the run as it is printed: "1.234 s".

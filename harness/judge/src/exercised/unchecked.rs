@@ -265,7 +265,7 @@ pub(crate) fn vacuity(
 fn why_idle(check: &Check, recorded: &RecordedRun) -> Option<String> {
     let Verdict::Holds(coverage) = &check.verdict else { return None };
     if coverage.examined == 0 {
-        return Some(format!("`{}` had no {}", check.name, coverage.bare_unit()));
+        return Some(format!("`{}` had no {}", check.name, coverage.unit));
     }
     (check.name == LINEARIZABLE && !recorded.history.operations().any(|call| is_observation(&call)))
         .then(|| "no read was answered, so `linearizable` had nothing to compare".to_owned())
@@ -324,8 +324,7 @@ mod tests {
     }
 
     fn held(name: &str, examined: u64) -> Check {
-        let verdict =
-            Verdict::Holds(checker::verdict::Coverage { examined, unit: "calls".to_owned(), power: None });
+        let verdict = Verdict::Holds(checker::verdict::Coverage::new(examined, "calls"));
         Check::new(name, Expected::Holds, verdict)
     }
 

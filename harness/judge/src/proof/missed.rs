@@ -3,20 +3,20 @@
 //! Invariant: only positions in the history decide what came before what. A value counts as old only if a single call has written it.
 
 use checker::history::{Key, Op, Operation, Recording, Reply, Value};
-use checker::verdict::Counterexample;
+use checker::verdict::{Counterexample, ViolationKind};
 use rundir::Nanos;
 
-use super::{ValueCheck, calls_of};
+use super::{ValueCheck, calls_in};
 
 /// A wrong answer, and the update that it has missed.
 #[derive(Clone, Copy)]
-pub struct MissedUpdate<'h> {
+pub(super) struct MissedUpdate<'h> {
     pub(super) check: ValueCheck,
     history: &'h Recording,
     pub(super) key: KeyKind<'h>,
     /// The last good answer: an acknowledged update, or a read that saw one.
-    pub good: Operation<'h>,
-    pub wrong: Operation<'h>,
+    pub(super) good: Operation<'h>,
+    pub(super) wrong: Operation<'h>,
 }
 
 #[derive(Clone, Copy)]
@@ -38,9 +38,9 @@ pub(super) struct Origin<'h> {
 
 impl<'h> MissedUpdate<'h> {
     /// `None` unless the counterexample is of this kind.
-    pub fn new(check: &str, found: &Counterexample, history: &'h Recording) -> Option<Self> {
+    pub(super) fn new(check: &str, found: &Counterexample, history: &'h Recording) -> Option<Self> {
         let check = ValueCheck::named(check)?;
-        let mut calls = calls_of(&found.evidence, history)?;
+        let mut calls = calls_in(found, history)?;
         // A failed call is in a proof because its effect was seen. The check has a hint for that.
         if calls.iter().any(Operation::failed) {
             return None;
@@ -62,6 +62,16 @@ impl<'h> MissedUpdate<'h> {
             }
             _ => missed,
         }
+    }
+
+    /// Gives a counterexample the kind and the title of this violation.
+    pub(super) fn label(&self, mut found: Counterexample) -> Counterexample {
+        found.title = self.title();
+        found.of_kind(ViolationKind::MissedUpdate {
+            good: self.good.invoked.index,
+            wrong: self.wrong.invoked.index,
+            seen_again: self.seen_again().map(|read| read.invoked.index),
+        })
     }
 
     /// Replaces the wrong answer by the first one like it that came after this time.
@@ -137,7 +147,7 @@ impl<'h> MissedUpdate<'h> {
     }
 
     /// The first read after the wrong answer that shows the missed update. If there is one, the update was not lost.
-    pub fn seen_again(&self) -> Option<Operation<'h>> {
+    fn seen_again(&self) -> Option<Operation<'h>> {
         let value = stored(&self.good).or(seen(&self.good)).filter(|value| **value != Value::Nil)?;
         self.writer_of(value)?;
         let shows_it = |shown: &Value| shown == value || contains(shown, value);

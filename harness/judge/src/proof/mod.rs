@@ -9,20 +9,23 @@ mod missed;
 mod tests;
 mod words;
 
+use std::borrow::Cow;
+
 use checker::history::{Op, Operation, Recording};
 use checker::linearizability;
 use checker::properties::names::{
     LINEARIZABLE, LOST_COMMITS, MONOTONIC_READS, READ_AFTER_WRITE, READ_YOUR_WRITES, STALE_READ,
 };
-use checker::verdict::{Counterexample, Evidence};
-pub use damaged::DamagedValue;
-use missed::KeyKind;
-pub use missed::MissedUpdate;
+use checker::verdict::{Counterexample, Verdict};
+use damaged::DamagedValue;
+use missed::{KeyKind, MissedUpdate};
 use rundir::Nanos;
+use rundir::older_releases::verdicts::with_calls;
 use suite::Language;
-pub use words::with_client_names;
+pub use words::client_name;
 
 use super::evidence::RecordedRun;
+use super::judged::Check;
 
 /// The checks whose proofs are often a read that has missed an update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,7 +63,7 @@ fn restate_in(
 ) -> Counterexample {
     if let Some(damaged) = DamagedValue::new(check, &found, history) {
         let evidence = [damaged.write, damaged.read].iter().map(linearizability::evidence).collect();
-        return Counterexample { summary: damaged.text(), evidence };
+        return damaged.label(Counterexample::new(damaged.text(), evidence));
     }
     let Some(missed) = MissedUpdate::new(check, &found, history) else {
         return with_calls_of_loss(check, found, history);
@@ -83,11 +86,11 @@ fn restate_in(
         ValueCheck::LostCommits => missed.with_last_update(),
         // These are about the age of one answer, or about one client.
         ValueCheck::StaleRead | ValueCheck::Session => {
-            return Counterexample { summary: missed.text(Language::En), ..found };
+            return missed.label(Counterexample::new(missed.text(Language::En), found.evidence));
         }
     };
     let evidence = shortest.calls().iter().map(linearizability::evidence).collect();
-    Counterexample { summary: shortest.text(Language::En), evidence }
+    shortest.label(Counterexample::new(shortest.text(Language::En), evidence))
 }
 
 /// Restates the loss of an update of a register that no single pair of calls proves, as the list of its calls.
@@ -98,35 +101,51 @@ fn with_calls_of_loss(check: &str, found: Counterexample, history: &Recording) -
     if ValueCheck::named(check) != Some(ValueCheck::LostCommits) {
         return found;
     }
-    let Some(calls) = calls_of(&found.evidence, history) else { return found };
+    let Some(calls) = calls_in(&found, history) else { return found };
     match calls.split_last() {
         Some((read, updates @ [_, ..]))
             if matches!(read.op, Op::Read { .. }) && updates.iter().all(is_update) =>
         {
-            Counterexample { summary: words::calls_of_loss(&calls, read), ..found }
+            Counterexample::new(words::calls_of_loss(&calls, read), found.evidence)
         }
         _ => found,
     }
 }
 
+/// A check from the `verdict.json` of any release, with the calls, the kind and the title that an older one did not store.
+pub fn completed(stored: &Check, history: &Recording) -> Check {
+    let mut check = stored.clone();
+    if let Verdict::Violated(found) = &stored.verdict
+        && let Cow::Owned(found) = with_calls(found, history)
+    {
+        let name = &stored.name;
+        check.verdict = Verdict::Violated(if let Some(damaged) = DamagedValue::new(name, &found, history) {
+            damaged.label(found)
+        } else if let Some(missed) = MissedUpdate::new(name, &found, history) {
+            missed.label(found)
+        } else {
+            found
+        });
+    }
+    check
+}
+
 /// A proof in Chinese, without a full stop. `None` unless it consists of calls.
 pub fn in_chinese(check: &str, found: &Counterexample, history: &Recording) -> Option<String> {
+    let found = &with_calls(found, history);
     missed_update_in_chinese(check, found, history)
-        .or_else(|| Some(words::calls_in_chinese(&calls_of(&found.evidence, history)?)))
+        .or_else(|| Some(words::calls_in_chinese(&calls_in(found, history)?)))
 }
 
 /// Like [`in_chinese`], but only if the sentence says what is wrong, and does not just list the calls.
 pub fn missed_update_in_chinese(check: &str, found: &Counterexample, history: &Recording) -> Option<String> {
-    Some(MissedUpdate::new(check, found, history)?.text(Language::Zh))
+    Some(MissedUpdate::new(check, &with_calls(found, history), history)?.text(Language::Zh))
 }
 
-/// The operations behind the evidence. `None` if a piece of it is no call.
-fn calls_of<'h>(evidence: &[Evidence], history: &'h Recording) -> Option<Vec<Operation<'h>>> {
-    let start = |evidence: &Evidence| Some((evidence.start, evidence.caller()?.process_id()?));
-    let mut starts = evidence.iter().map(start).collect::<Option<Vec<_>>>()?;
-    starts.sort_unstable();
-    starts.dedup();
-    let is_evidence = |call: &Operation<'_>| starts.binary_search(&(call.invoked.time, call.process)).is_ok();
-    let calls: Vec<Operation<'h>> = history.operations().filter(is_evidence).collect();
-    (!calls.is_empty() && calls.len() == starts.len()).then_some(calls)
+/// The operations of a proof, in the order of their invocations. `None` if a piece of its evidence is no call.
+fn calls_in<'h>(found: &Counterexample, history: &'h Recording) -> Option<Vec<Operation<'h>>> {
+    let mut calls = found.evidence.iter().map(|item| history.call(item.call?)).collect::<Option<Vec<_>>>()?;
+    calls.sort_by_key(|call| call.invoked.index);
+    calls.dedup_by_key(|call| call.invoked.index);
+    (!calls.is_empty()).then_some(calls)
 }

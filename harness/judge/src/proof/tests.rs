@@ -5,9 +5,10 @@ use checker::history::{Key, Op, Outcome, ProcessId, Recorder, Recording, Reply, 
 use checker::params::Params;
 use checker::properties::{self, PackedRun};
 use checker::trace::PackedTrace;
-use checker::verdict::{Budget, Counterexample, Verdict};
+use checker::verdict::{Budget, Counterexample, Verdict, ViolationKind};
 
-use super::{MissedUpdate, in_chinese, restate_in, with_client_names};
+use super::{client_name, completed, in_chinese, restate_in};
+use crate::{Check, Expected};
 
 const SECOND: u64 = 1_000_000_000;
 const LARGE: Padded = Padded { number: 7, bytes: 1000 };
@@ -73,6 +74,7 @@ fn the_proof_of_a_damaged_value_has_its_write() {
             "client 1 wrote \"7 (1000 bytes)\" to x, acknowledged by n1 at 1.200 s. At 3.200 s, n2 returned it truncated to 500 bytes"
         );
         assert_eq!(starts(&proof), [1, 3]);
+        assert_eq!(proof.kind, ViolationKind::DamagedValue { write: 0, read: 4 });
     }
 }
 
@@ -91,8 +93,28 @@ fn a_proof_has_the_last_good_answer_and_the_first_wrong_one() {
         in_chinese("linearizable", &proof, &history).unwrap(),
         "客户端 3 向 x 写入 7，n2 在 3.200 秒时确认。4.200 秒时，n1 返回了旧值 5"
     );
-    let again = MissedUpdate::new("linearizable", &proof, &history).unwrap().seen_again();
-    assert_eq!(again.map(|read| read.process), Some(ProcessId(5)));
+    assert_eq!(proof.kind, ViolationKind::MissedUpdate { good: 4, wrong: 6, seen_again: Some(8) });
+    assert_eq!(proof.title, "n1 answered with an old value of x");
+}
+
+#[test]
+fn a_proof_of_an_older_release_is_completed_from_its_history() {
+    for calls in [STALE, "n1 write x large; n2 read x truncated"] {
+        let history = history(calls);
+        let proof = restated("linearizable", &history);
+        let check = Check::new("linearizable", Expected::Holds, Verdict::Violated(proof.clone()));
+        let mut stored = serde_json::json!(check);
+        let verdict = stored["verdict"].as_object_mut().unwrap();
+        verdict.retain(|field, _| field != "kind" && field != "title");
+        for item in verdict["evidence"].as_array_mut().unwrap() {
+            item.as_object_mut().unwrap().retain(|field, _| field != "actor" && field != "call");
+        }
+        let old: Check = serde_json::from_value(stored).unwrap();
+        assert_ne!(old.verdict, check.verdict);
+        assert_eq!(completed(&old, &history).verdict, check.verdict);
+        let Verdict::Violated(old) = &old.verdict else { panic!("{old:?}") };
+        assert_eq!(in_chinese("linearizable", old, &history), in_chinese("linearizable", &proof, &history));
+    }
 }
 
 #[test]
@@ -169,8 +191,6 @@ fn other_proofs_stay_as_they_are() {
 
 #[test]
 fn clients_with_large_numbers_get_names() {
-    assert_eq!(
-        with_client_names("process 7, process 1000000 via n1, process 1000000002 and process x"),
-        "client 7, last client via n1, scenario client 3 and process x"
-    );
+    let names = [7, 1_000_000, 1_000_000_002].map(ProcessId).map(client_name);
+    assert_eq!(names, ["client 7", "last client", "scenario client 3"]);
 }

@@ -2,12 +2,13 @@
 
 use checker::history::{Op, Operation, ProcessId, Reply, Value, visible};
 use checker::linearizability::describe;
-use checker::verdict::{Caller, seconds};
+use checker::verdict::{Summary, seconds};
 use rundir::STEP_PROCESSES_FROM;
 use suite::{Language, localized};
 
+use super::ValueCheck;
+use super::damaged::DamagedValue;
 use super::missed::{KeyKind, MissedUpdate, seen, stored};
-use super::{DamagedValue, ValueCheck};
 
 const MILLISECOND_NS: u64 = 1_000_000;
 
@@ -20,9 +21,9 @@ const SPECIAL_CLIENTS: [(u64, &str, &str); 3] = [
 /// Of a longer proof, only the last calls are listed.
 const CALLS_MAX: usize = 5;
 
-/// Replaces each `process 7` in a text by the name that the reports of a run use, such as `client 7`.
-pub fn with_client_names(text: &str) -> String {
-    Caller::rename_in(text, |process| Some(client(process, Language::En)))
+/// The name that the reports of a run use for a process, such as `client 7`.
+pub fn client_name(process: ProcessId) -> String {
+    client(process, Language::En)
 }
 
 fn client(ProcessId(number): ProcessId, language: Language) -> String {
@@ -99,7 +100,7 @@ impl MissedUpdate<'_> {
     }
 
     /// What happened, in a few English words.
-    pub fn title(&self) -> String {
+    pub(super) fn title(&self) -> String {
         let key = self.wrong.op.key();
         let node = node(&self.wrong, Language::En);
         match (self.check, self.key) {
@@ -119,7 +120,7 @@ impl DamagedValue<'_> {
     }
 
     /// What happened, in a few English words.
-    pub fn title(&self) -> String {
+    pub(super) fn title(&self) -> String {
         format!("{} returned a damaged value of {}", node(&self.read, Language::En), self.read.op.key())
     }
 }
@@ -134,15 +135,12 @@ pub(super) fn calls_in_chinese(calls: &[Operation<'_>]) -> String {
 }
 
 /// The calls that prove a lost write, in English and without the last full stop. The last of them is the final `read`.
-pub(super) fn calls_of_loss(calls: &[Operation<'_>], read: &Operation<'_>) -> String {
+pub(super) fn calls_of_loss(calls: &[Operation<'_>], read: &Operation<'_>) -> Summary {
     let left_out = calls.len().saturating_sub(CALLS_MAX);
     let sentences = Vec::from_iter(calls[left_out..].iter().map(|call| sentence(call, Language::En)));
     let opening = if left_out > 0 { "after earlier updates, " } else { "" };
-    format!(
-        "lost write: {opening}{}. That final read lacks an update of {}",
-        sentences.join("; "),
-        read.op.key()
-    )
+    Summary::from(format!("lost write: {opening}{}", sentences.join("; ")))
+        .then(format!("That final read lacks an update of {}", read.op.key()))
 }
 
 /// Who made a call, and how it ended.

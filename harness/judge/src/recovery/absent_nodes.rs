@@ -3,7 +3,7 @@
 //! Invariant: a node is accused only if it is down, is not ready, or has failed a measurement with a control. A refusal that its role
 //! may explain is undecided.
 
-use checker::verdict::{Evidence, Verdict};
+use checker::verdict::{Actor, Evidence, Summary, Verdict};
 use rundir::plan::Plan;
 use rundir::roster::{MemberState, Roster};
 use rundir::{Absence, Nanos, RunRecord, Silence, SilentNode};
@@ -36,18 +36,20 @@ pub(super) fn verdict(suite: &Suite, record: &RunRecord, absent: &[&SilentNode],
         return undecided(doubt(absent[0], &facts, record));
     }
     let waited = seconds(proven.iter().map(|silent| silent.after_ns).min().unwrap_or(0));
-    let mut summary = format!(
+    let mut summary = Summary::from(format!(
         "{} did not recover in the {waited} after everything was healed",
         list(&Vec::from_iter(proven.iter().map(|silent| silent.node)))
-    );
+    ));
     if proven.iter().any(|silent| silent.restart.is_none_or(|restart| restart.is_running)) {
-        summary.push_str(". If a node of your store may take this long, raise `recovery` or `quiesce`");
-        summary.push_str(hint(&facts, record, &proven));
+        summary = summary
+            .then("If a node of your store may take this long, raise `recovery` or `quiesce`")
+            .and(hint(&facts, record, &proven));
     }
     let evidence = |silent: &&SilentNode| Evidence {
         start: healed,
         end: Some(healed.saturating_add(silent.after_ns)),
-        who: silent.node.to_string(),
+        actor: Actor::node(silent.node),
+        call: None,
         what: format!("did not serve: {}", state_of(silent)),
     };
     violated(summary, proven.iter().map(evidence).collect())

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use checker::history::visible;
-use checker::verdict::{Evidence, Verdict, counted};
+use checker::verdict::{Actor, Evidence, Verdict, counted};
 use nemesis::traits::{self, FaultClass};
 use rundir::FaultSpan;
 use rundir::layout::RunDir;
@@ -181,10 +181,8 @@ impl Assertions {
                 "fails its assertion \"{message}\"{place}{}",
                 &details[..details.floor_char_boundary(DETAILS_MAX)]
             );
-            self.failed.push((
-                message,
-                Evidence { start: 0, end: None, who: node.to_owned(), what: visible(&what).to_string() },
-            ));
+            self.failed
+                .push((message, Evidence::period(0, None, Actor::node(node), visible(&what).to_string())));
         }
     }
 

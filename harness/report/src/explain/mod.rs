@@ -4,19 +4,20 @@
 //! can be explained" was checked by the checker before it is made. Text and page both show an [`Explanation`], so they
 //! cannot differ. It has no search of its own: where the checker knows no reason, none is invented.
 
-mod actors;
+mod entries;
 mod operations;
 mod sketch;
 mod text;
 
-pub use actors::{Actor, LineMapping};
 use checker::history::Recording;
 use checker::history::formats::{Clock, Specification};
 use checker::linearizability::FailedCas;
 use checker::properties;
 use checker::properties::names::LINEARIZABLE;
-use checker::transactions::{self, Dependency};
-use checker::verdict::{Cause, Counterexample, Coverage, Verdict, counted, milliseconds, seconds};
+use checker::verdict::{
+    Cause, Counterexample, Coverage, Dependency, ProcessNamer, Verdict, ViolationKind, milliseconds, seconds,
+};
+pub use entries::{LineMapping, ProofEntry};
 pub use sketch::{OperationBar, Sketch};
 pub use text::text;
 pub(crate) use text::when;
@@ -40,6 +41,8 @@ pub struct ExplainContext<'m> {
     pub origin: LineMapping,
     /// Bytes that may be held beside the operations, about.
     pub room: usize,
+    /// How the processes of the history are called.
+    pub namer: ProcessNamer<'m>,
 }
 
 /// One verdict, explained.
@@ -49,10 +52,10 @@ pub struct Explanation {
     /// The answer, in one sentence.
     pub sentence: String,
     /// The operations or events that prove a violation, in the order of time.
-    pub actors: Vec<Actor>,
-    /// How many earlier operations are not among `actors`.
+    pub entries: Vec<ProofEntry>,
+    /// How many earlier operations are not among `entries`.
     pub left_out: usize,
-    /// The actors as bars, a row for each process or node.
+    /// The entries as bars, a row for each process or node.
     pub sketch: Sketch,
     /// The dependencies of transactions that form a cycle.
     pub cycle: Vec<Dependency>,
@@ -110,7 +113,7 @@ fn plain(sentence: String, points: Vec<Option<Section>>) -> Explanation {
     Explanation {
         property: String::new(),
         sentence,
-        actors: Vec::new(),
+        entries: Vec::new(),
         left_out: 0,
         sketch: Sketch::default(),
         cycle: Vec::new(),
@@ -122,28 +125,31 @@ fn plain(sentence: String, points: Vec<Option<Section>>) -> Explanation {
 
 fn violated(property: &str, counterexample: &Counterexample, context: &ExplainContext<'_>) -> Explanation {
     let left_out = counterexample.evidence.len().saturating_sub(SHOWN);
-    let mut actors = actors::actors(&counterexample.evidence[left_out..], context);
+    let mut entries = entries::entries(&counterexample.evidence[left_out..], context);
     if property == judge::NODES_STAY_UP {
         // Each of these crashes is a violation by itself.
-        actors.iter_mut().for_each(|actor| actor.is_wrong = true);
+        entries.iter_mut().for_each(|entry| entry.is_wrong = true);
     }
     let complete = left_out == 0;
-    let cycle = transactions::dependencies(counterexample);
+    let cycle = match &counterexample.kind {
+        ViolationKind::Anomaly { cycle, .. } => cycle.to_vec(),
+        _ => Vec::new(),
+    };
     let points = match property {
-        LINEARIZABLE => operations::sections(&actors, complete, context),
+        LINEARIZABLE => operations::sections(&entries, complete, context),
         _ => Vec::new(),
     };
     Explanation {
-        sketch: Sketch::new(&actors),
-        actors,
+        sketch: Sketch::new(&entries, context.namer),
+        entries,
         left_out,
         cycle,
-        ..plain(counterexample.summary.clone(), points)
+        ..plain(counterexample.summary_with(context.namer), points)
     }
 }
 
 fn holds(property: &str, coverage: &Coverage, context: &ExplainContext<'_>) -> Explanation {
-    let sentence = format!("no violation found in {}", counted(coverage.examined, &coverage.unit));
+    let sentence = format!("no violation found in {}", coverage.text());
     let of_history = |kind: &properties::PropertyKind| kind.needs != properties::PropertyInput::Trace;
     let mut examined = if properties::find(property).is_some_and(of_history) {
         operations::examined(context)

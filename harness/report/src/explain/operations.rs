@@ -7,7 +7,7 @@ use checker::history::{Event, EventBody, History, Op, Operation, Outcome, Reply,
 use checker::linearizability;
 use checker::verdict::{Budget, Verdict, counted};
 
-use super::{Actor, ExplainContext, Section, time};
+use super::{ExplainContext, ProofEntry, Section, time};
 
 /// The longest list of sentences under one heading.
 const LINES: usize = 12;
@@ -20,24 +20,24 @@ const MEMORY: usize = 1 << 26;
 
 /// The facts that force the contradiction, and the changes that would resolve it. `complete`: these are all its operations.
 pub(super) fn sections(
-    actors: &[Actor],
+    entries: &[ProofEntry],
     complete: bool,
     context: &ExplainContext<'_>,
 ) -> Vec<Option<Section>> {
     let found: Option<Vec<Operation<'_>>> =
-        actors.iter().map(|actor| actor.operation.map(|at| context.recording.operation(at))).collect();
+        entries.iter().map(|entry| entry.operation.map(|at| context.recording.operation(at))).collect();
     let Some(core) = found.filter(|core| !core.is_empty()) else { return Vec::new() };
     let mut values: Vec<String> =
-        core.iter().zip(actors).filter_map(|(o, a)| says(o, a, &core, actors)).collect();
+        core.iter().zip(entries).filter_map(|(o, a)| says(o, a, &core, entries)).collect();
     shorten(&mut values);
     let mut resolve = Vec::new();
     if complete && core.len() <= TRIED {
-        resolve.extend(unknown_instead(&core, actors, context));
-        resolve.extend(leaving_out(&core, actors, context));
-        resolve.extend(other_answers(&core, actors, context));
+        resolve.extend(unknown_instead(&core, entries, context));
+        resolve.extend(leaving_out(&core, entries, context));
+        resolve.extend(other_answers(&core, entries, context));
     }
     vec![
-        Section::new("What the order of time says", precedences(&core, actors, context)),
+        Section::new("What the order of time says", precedences(&core, entries, context)),
         Section::new("What the answers say", values),
         Section::new("What would make it hold", resolve),
     ]
@@ -90,7 +90,7 @@ fn shorten(lines: &mut Vec<String>) {
 }
 
 /// Lists which operation ended before which other one began. Pairs that follow from other pairs are left out.
-fn precedences(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContext<'_>) -> Vec<String> {
+fn precedences(core: &[Operation<'_>], entries: &[ProofEntry], context: &ExplainContext<'_>) -> Vec<String> {
     let before =
         |a: usize, b: usize| core[a].acknowledged().is_some_and(|end| end.index < core[b].invoked.index);
     let mut lines = Vec::new();
@@ -100,34 +100,34 @@ fn precedences(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContex
             if !before(a, b) || follows {
                 continue;
             }
-            let name = &actors[a].letter;
-            let other = &actors[b].letter;
-            lines.push(match (actors[a].is_initial_value(), actors[a].end) {
+            let name = &entries[a].letter;
+            let other = &entries[b].letter;
+            lines.push(match (entries[a].is_initial_value(), entries[a].end) {
                 (true, _) | (_, None) => {
                     format!("{name} is before {other}: it is the initial value of the key")
                 }
-                (_, Some(end)) if end > actors[b].start => format!(
+                (_, Some(end)) if end > entries[b].start => format!(
                     "{name} stands before {other} in the file, so {name} comes first; the times say otherwise, {} and {}",
                     time(end, context.clock, context.unit),
-                    time(actors[b].start, context.clock, context.unit)
+                    time(entries[b].start, context.clock, context.unit)
                 ),
                 (_, Some(end)) => format!(
                     "{name} ended at {}, before {other} began at {}: so {name} comes first",
                     time(end, context.clock, context.unit),
-                    time(actors[b].start, context.clock, context.unit)
+                    time(entries[b].start, context.clock, context.unit)
                 ),
             });
         }
     }
-    for (_, actor) in core.iter().zip(actors).filter(|(operation, _)| operation.failed()) {
+    for (_, entry) in core.iter().zip(entries).filter(|(operation, _)| operation.failed()) {
         lines.push(format!(
             "{} was reported as failed, so it counts as if it had never been made",
-            actor.letter
+            entry.letter
         ));
     }
-    let is_open = |(operation, _): &(&Operation<'_>, &Actor)| operation.settled().is_none();
-    for (_, actor) in core.iter().zip(actors).filter(is_open) {
-        let name = &actor.letter;
+    let is_open = |(operation, _): &(&Operation<'_>, &ProofEntry)| operation.settled().is_none();
+    for (_, entry) in core.iter().zip(entries).filter(is_open) {
+        let name = &entry.letter;
         lines.push(format!(
             "the outcome of {name} is unknown: it may take effect at any time after it began, or never"
         ));
@@ -139,12 +139,12 @@ fn precedences(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContex
 /// Describes the state of the key when one operation took effect, according to its answer.
 fn says(
     operation: &Operation<'_>,
-    actor: &Actor,
+    entry: &ProofEntry,
     core: &[Operation<'_>],
-    actors: &[Actor],
+    entries: &[ProofEntry],
 ) -> Option<String> {
-    let name = &actor.letter;
-    let origin = |value: &Value| origin(value, core, actors);
+    let name = &entry.letter;
+    let origin = |value: &Value| origin(value, core, entries);
     match (operation.op, operation.reply()?) {
         (Op::Read { key }, Reply::Value(Value::List(_))) => Some(format!(
             "{name} saw the whole list {key}: exactly these elements were appended before it, in this order"
@@ -177,7 +177,7 @@ fn says(
 }
 
 /// Names the operations among these that wrote the value.
-fn origin(value: &Value, core: &[Operation<'_>], actors: &[Actor]) -> String {
+fn origin(value: &Value, core: &[Operation<'_>], entries: &[ProofEntry]) -> String {
     let puts = |operation: &Operation<'_>| match operation.op {
         Op::Write { value: put, .. } => put == value,
         Op::Cas { new, .. } => new == value && !matches!(operation.reply(), Some(Reply::Mismatch(_))),
@@ -185,7 +185,7 @@ fn origin(value: &Value, core: &[Operation<'_>], actors: &[Actor]) -> String {
         _ => false,
     };
     let writers: Vec<&str> =
-        core.iter().zip(actors).filter(|(o, _)| puts(o)).map(|(_, a)| a.letter.as_str()).collect();
+        core.iter().zip(entries).filter(|(o, _)| puts(o)).map(|(_, a)| a.letter.as_str()).collect();
     match (writers.as_slice(), value) {
         ([], Value::Nil) => "the key is absent only before the first write".to_owned(),
         ([], _) => "none of the calls shown here wrote it".to_owned(),
@@ -228,13 +228,17 @@ fn can_be_explained(history: &History, context: &ExplainContext<'_>) -> bool {
 }
 
 /// Names the failed operations, if treating their outcomes as unknown would resolve the contradiction.
-fn unknown_instead(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContext<'_>) -> Option<String> {
+fn unknown_instead(
+    core: &[Operation<'_>],
+    entries: &[ProofEntry],
+    context: &ExplainContext<'_>,
+) -> Option<String> {
     let unknown = |operation: &Operation<'_>| operation.failed().then(|| Outcome::Unknown(String::new()));
     let failed: Vec<&str> = core
         .iter()
-        .zip(actors)
+        .zip(entries)
         .filter(|(operation, _)| operation.failed())
-        .map(|(_, actor)| actor.letter.as_str())
+        .map(|(_, entry)| entry.letter.as_str())
         .collect();
     let all = history(core.iter().map(|&operation| (operation, unknown(&operation))));
     (!failed.is_empty() && can_be_explained(&all, context))
@@ -242,13 +246,17 @@ fn unknown_instead(core: &[Operation<'_>], actors: &[Actor], context: &ExplainCo
 }
 
 /// Names each operation whose removal would resolve the contradiction.
-fn leaving_out(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContext<'_>) -> Option<String> {
+fn leaving_out(
+    core: &[Operation<'_>],
+    entries: &[ProofEntry],
+    context: &ExplainContext<'_>,
+) -> Option<String> {
     let without = |out: usize| {
         let others = core.iter().enumerate().filter(|(at, _)| *at != out);
         can_be_explained(&history(others.map(|(_, o)| (*o, None))), context)
     };
     let needed: Vec<&str> =
-        (0..core.len()).filter(|&at| without(at)).map(|at| actors[at].letter.as_str()).collect();
+        (0..core.len()).filter(|&at| without(at)).map(|at| entries[at].letter.as_str()).collect();
     match needed.len() {
         0 => None,
         all if all == core.len() => {
@@ -259,7 +267,11 @@ fn leaving_out(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContex
 }
 
 /// The values that the reads would have had to see.
-fn other_answers(core: &[Operation<'_>], actors: &[Actor], context: &ExplainContext<'_>) -> Vec<String> {
+fn other_answers(
+    core: &[Operation<'_>],
+    entries: &[ProofEntry],
+    context: &ExplainContext<'_>,
+) -> Vec<String> {
     let mut values: Vec<Value> = vec![Value::Nil];
     for operation in core {
         match operation.op {
@@ -271,7 +283,7 @@ fn other_answers(core: &[Operation<'_>], actors: &[Actor], context: &ExplainCont
     values.sort();
     values.dedup();
     let mut lines = Vec::new();
-    for (at, actor) in actors.iter().enumerate() {
+    for (at, entry) in entries.iter().enumerate() {
         let (Op::Read { .. }, Some(Reply::Value(seen))) = (core[at].op, core[at].reply()) else { continue };
         if matches!(seen, Value::List(_)) {
             continue;
@@ -286,7 +298,7 @@ fn other_answers(core: &[Operation<'_>], actors: &[Actor], context: &ExplainCont
         if !fitting.is_empty() {
             lines.push(format!(
                 "{} reading {} instead of {}",
-                actor.letter,
+                entry.letter,
                 fitting.join(" or "),
                 short(seen)
             ));

@@ -2,19 +2,19 @@
 //!
 //! Invariant: one bar lies wholly left of another exactly if its operation ended before the other began.
 
-use checker::verdict::Caller;
+use checker::verdict::ProcessNamer;
 
-use super::Actor;
+use super::ProofEntry;
 
 /// The bars of a counterexample.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sketch {
     /// The names of the rows.
     pub rows: Vec<String>,
-    /// A bar for each of the last actors, in their order.
+    /// A bar for each of the last entries, in their order.
     pub bars: Vec<OperationBar>,
     pub columns: usize,
-    /// How many earlier actors have no bar.
+    /// How many earlier entries have no bar.
     pub skipped: usize,
 }
 
@@ -28,50 +28,49 @@ pub struct OperationBar {
     pub to: Option<usize>,
 }
 
-/// A process has one row, whichever node it talks to.
-fn row(actor: &Actor) -> String {
-    actor.caller.as_ref().map_or_else(|| actor.who.clone(), |caller| Caller::new(&caller.process).to_string())
-}
-
 /// The most bars that a reader can tell apart.
 const BARS: usize = 12;
 /// The widest text.
 const WIDTH: usize = 96;
 
 impl Sketch {
-    pub(super) fn new(actors: &[Actor]) -> Self {
-        let skipped = actors.len().saturating_sub(BARS);
-        let actors = &actors[skipped..];
+    pub(super) fn new(entries: &[ProofEntry], namer: ProcessNamer<'_>) -> Self {
+        // A process has one row, whichever node it talks to.
+        let row = |entry: &ProofEntry| {
+            entry.actor.caller().map_or_else(|| entry.who.clone(), |caller| namer(caller.process))
+        };
+        let skipped = entries.len().saturating_sub(BARS);
+        let entries = &entries[skipped..];
         let mut rows: Vec<String> = Vec::new();
         // Positions in a history decide, as they do in the judgement. Where there are none, beginnings come first at one time:
         // intervals that touch are concurrent.
-        let positioned = actors.iter().all(|actor| actor.events.is_some());
-        let is_instant = |actor: &Actor| {
-            if positioned { actor.is_initial_value() } else { actor.end == Some(actor.start) }
+        let positioned = entries.iter().all(|entry| entry.events.is_some());
+        let is_instant = |entry: &ProofEntry| {
+            if positioned { entry.is_initial_value() } else { entry.end == Some(entry.start) }
         };
         let mut ends: Vec<(u64, u8, usize)> = Vec::new();
-        for (at, actor) in actors.iter().enumerate() {
-            let row = row(actor);
+        for (at, entry) in entries.iter().enumerate() {
+            let row = row(entry);
             if !rows.contains(&row) {
                 rows.push(row);
             }
-            let (begun, ended) = match actor.events {
+            let (begun, ended) = match entry.events {
                 Some((begun, ended)) if positioned => (begun as u64, ended.map(|ended| ended as u64)),
-                _ => (actor.start, actor.end),
+                _ => (entry.start, entry.end),
             };
             ends.push((begun, 0, at));
             if let Some(ended) = ended
-                && !is_instant(actor)
+                && !is_instant(entry)
             {
                 ends.push((ended, 1, at));
             }
         }
         ends.sort_unstable();
-        let mut bars: Vec<OperationBar> = actors
+        let mut bars: Vec<OperationBar> = entries
             .iter()
-            .map(|actor| OperationBar {
-                letter: actor.letter.clone(),
-                row: rows.iter().position(|name| *name == row(actor)).unwrap_or(0),
+            .map(|entry| OperationBar {
+                letter: entry.letter.clone(),
+                row: rows.iter().position(|name| *name == row(entry)).unwrap_or(0),
                 from: 0,
                 to: None,
             })
@@ -80,7 +79,7 @@ impl Sketch {
             match side {
                 0 => {
                     bars[at].from = column;
-                    bars[at].to = is_instant(&actors[at]).then_some(column);
+                    bars[at].to = is_instant(&entries[at]).then_some(column);
                 }
                 _ => bars[at].to = Some(column),
             }

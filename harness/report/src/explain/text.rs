@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 
 use checker::history::formats::Clock;
 
-use super::{Actor, Explanation};
+use super::{Explanation, ProofEntry};
 
 /// The explanation as lines of plain text. Ends with a newline.
 pub fn text(explanation: &Explanation) -> String {
@@ -15,8 +15,8 @@ pub fn text(explanation: &Explanation) -> String {
         let _ = writeln!(
             text,
             "  the last {} of {} operations:",
-            explanation.actors.len(),
-            explanation.actors.len() + explanation.left_out
+            explanation.entries.len(),
+            explanation.entries.len() + explanation.left_out
         );
     }
     for line in explanation.sketch.text().lines() {
@@ -35,20 +35,20 @@ pub fn text(explanation: &Explanation) -> String {
 
 fn put_actors(text: &mut String, explanation: &Explanation) {
     let rows: Vec<[String; 3]> = explanation
-        .actors
+        .entries
         .iter()
-        .map(|actor| [actor.letter.clone(), actor.who.clone(), when(actor, explanation)])
+        .map(|entry| [entry.letter.clone(), entry.who.clone(), when(entry, explanation)])
         .collect();
     let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
     let widths = [width(0), width(1), width(2)];
-    for (row, actor) in rows.iter().zip(&explanation.actors) {
+    for (row, entry) in rows.iter().zip(&explanation.entries) {
         let _ = writeln!(
             text,
             "    {:<a$}  {:<b$}  {:<c$}  {}",
             row[0],
             row[1],
             row[2],
-            actor.what,
+            entry.what,
             a = widths[0],
             b = widths[1],
             c = widths[2]
@@ -58,33 +58,34 @@ fn put_actors(text: &mut String, explanation: &Explanation) {
 
 fn put_cycle(text: &mut String, explanation: &Explanation) {
     let Some(first) = explanation.cycle.first() else { return };
-    let mut line = first.from.clone();
+    let mut line = format!("T{}", first.from);
     for arrow in &explanation.cycle {
-        let _ = write!(line, " --{}--> {}", arrow.kind, arrow.to);
+        let _ = write!(line, " --{}--> T{}", arrow.relation, arrow.to);
     }
     let _ = writeln!(text, "  The cycle:\n    {line}");
     for arrow in &explanation.cycle {
-        let _ = writeln!(text, "    {} before {} ({}): {}", arrow.from, arrow.to, arrow.kind, arrow.why);
+        let _ =
+            writeln!(text, "    T{} before T{} ({}): {}", arrow.from, arrow.to, arrow.relation, arrow.why);
     }
 }
 
 /// When an operation was, with its lines where they are known.
-pub(crate) fn when(actor: &Actor, explanation: &Explanation) -> String {
+pub(crate) fn when(entry: &ProofEntry, explanation: &Explanation) -> String {
     let Explanation { clock, unit, .. } = *explanation;
     let symbol = unit.symbol();
-    if actor.is_initial_value() {
+    if entry.is_initial_value() {
         return String::new();
     }
     let short = |at: u64| match clock {
         Clock::Lines => at.to_string(),
         Clock::Nanoseconds | Clock::Since(_) => unit.number(at, clock),
     };
-    let span = match actor.end {
-        Some(end) if end == actor.start => short(end),
-        Some(end) => format!("{} .. {}", short(actor.start), short(end)),
-        None => format!("{} .. open", short(actor.start)),
+    let span = match entry.end {
+        Some(end) if end == entry.start => short(end),
+        Some(end) => format!("{} .. {}", short(entry.start), short(end)),
+        None => format!("{} .. open", short(entry.start)),
     };
-    match (clock, actor.lines) {
+    match (clock, entry.lines) {
         (Clock::Lines, _) => format!("lines {span}"),
         (_, Some((begun, ended))) => {
             let ended = ended.map_or_else(|| "-".to_owned(), |line| line.to_string());

@@ -12,13 +12,13 @@ use super::lanes::Lanes;
 use super::page::{Band, Chart, Page, Tone, VerdictCard};
 use super::{figures, sketch};
 use crate::document::Document;
-use crate::explain::{Actor, Explanation};
+use crate::explain::{Explanation, ProofEntry};
 
 const SCRIPTS: [&str; 2] = [include_str!("picture.js"), include_str!("lanes.js")];
 
 /// Characters of a sentence, and of what one operation or reason may take.
 const SENTENCE: usize = 4_000;
-const ACTOR: usize = 400;
+const ENTRY: usize = 400;
 /// The most remarks that are shown.
 const REMARKS: usize = 100;
 /// The most faults that are named beside one call.
@@ -41,7 +41,7 @@ pub(super) fn render(page: &Page) -> String {
     head(&mut text, page);
     text.push_str("<main>\n");
     let (found, others): (Vec<&VerdictCard>, Vec<&VerdictCard>) =
-        page.findings.iter().partition(|card| !card.explanation.actors.is_empty());
+        page.findings.iter().partition(|card| !card.explanation.entries.is_empty());
     if let Some((first, rest)) = found.split_first() {
         counterexample(&mut text, first, page);
         lanes(&mut text, page);
@@ -106,7 +106,7 @@ fn counterexample(text: &mut String, card: &VerdictCard, page: &Page) {
         "<section class=\"found\"><h2>{} {} <small>{}</small></h2>\n<p class=\"sentence\">{}</p>\n",
         html(&explanation.property),
         pill(card.tone, &card.word),
-        html(&clip(&card.note, ACTOR)),
+        html(&clip(&card.note, ENTRY)),
         prose(&clip(&explanation.sentence, SENTENCE))
     );
     proof(text, card, page);
@@ -129,10 +129,10 @@ fn further(text: &mut String, cards: &[&VerdictCard], page: &Page) {
 
 fn proof(text: &mut String, card: &VerdictCard, page: &Page) {
     let explanation = &card.explanation;
-    if explanation.actors.len() > 1 {
+    if explanation.entries.len() > 1 {
         bars(text, card);
     }
-    actors(text, explanation, page);
+    entries(text, explanation, page);
     circle(text, explanation);
     sections(text, explanation);
 }
@@ -178,7 +178,7 @@ fn messages(text: &mut String, page: &Page) {
     text.push_str("</section>\n");
 }
 
-fn actors(text: &mut String, explanation: &Explanation, page: &Page) {
+fn entries(text: &mut String, explanation: &Explanation, page: &Page) {
     if explanation.left_out > 0 {
         let _ =
             write!(text, "<p class=\"hint\">{} earlier operations are left out.</p>", explanation.left_out);
@@ -190,40 +190,40 @@ fn actors(text: &mut String, explanation: &Explanation, page: &Page) {
         "<table class=\"core\"><thead><tr><th></th><th>what</th><th>who</th><th>when</th>{faults}</tr></thead><tbody>"
     );
     let mut since = 0;
-    for actor in &explanation.actors {
-        let (what, said) = actor.what.split_once('\n').unwrap_or((&actor.what, ""));
+    for entry in &explanation.entries {
+        let (what, said) = entry.what.split_once('\n').unwrap_or((&entry.what, ""));
         let said = if said.is_empty() {
             String::new()
         } else {
-            format!("<pre>{}</pre>", html(&clip(said, 3 * ACTOR)))
+            format!("<pre>{}</pre>", html(&clip(said, 3 * ENTRY)))
         };
         let _ = write!(
             text,
             "<tr{} data-at=\"{}\" data-who=\"{}\"><th scope=\"row\">{}</th><td class=\"what\">{}{said}</td><td>{}</td><td \
              class=\"num\">{}</td>",
-            if actor.is_wrong { " class=\"wrong\"" } else { "" },
-            actor.start,
-            html(&actor.who),
-            html(&actor.letter),
-            prose(&clip(what, ACTOR)),
-            html(&actor.who),
-            html(&crate::explain::when(actor, explanation)),
+            if entry.is_wrong { " class=\"wrong\"" } else { "" },
+            entry.start,
+            html(&entry.who),
+            html(&entry.letter),
+            prose(&clip(what, ENTRY)),
+            html(&entry.who),
+            html(&crate::explain::when(entry, explanation)),
         );
         if !bands.is_empty() {
-            let _ = write!(text, "<td class=\"faults\">{}</td>", prose(&faults_at(actor, since, bands)));
+            let _ = write!(text, "<td class=\"faults\">{}</td>", prose(&faults_at(entry, since, bands)));
         }
         text.push_str("</tr>\n");
-        since = actor.start;
+        since = entry.start;
     }
     text.push_str("</tbody></table>\n");
 }
 
 /// The faults that were active during a call, and those that have ended since the call before it began.
-fn faults_at(actor: &Actor, since: u64, bands: &[Band]) -> String {
+fn faults_at(entry: &ProofEntry, since: u64, bands: &[Band]) -> String {
     let until = |band: &Band| band.to.unwrap_or(u64::MAX);
     let near =
-        bands.iter().filter(|band| band.from <= actor.end.unwrap_or(actor.start) && until(band) >= since);
-    let (in_force, ended): (Vec<&Band>, Vec<&Band>) = near.partition(|band| until(band) >= actor.start);
+        bands.iter().filter(|band| band.from <= entry.end.unwrap_or(entry.start) && until(band) >= since);
+    let (in_force, ended): (Vec<&Band>, Vec<&Band>) = near.partition(|band| until(band) >= entry.start);
     let list = |word: &str, found: &[&Band]| {
         let mut counts: Vec<(&str, usize)> = Vec::new();
         for band in found {
@@ -234,8 +234,8 @@ fn faults_at(actor: &Actor, since: u64, bands: &[Band]) -> String {
         let (earlier, last) = counts.split_at(counts.len().saturating_sub(FAULTS));
         let more: usize = earlier.iter().map(|(_, count)| count).sum();
         let name = |&(label, count): &(&str, usize)| match count {
-            1 => clip(label, ACTOR),
-            _ => format!("{} ({count} times)", clip(label, ACTOR)),
+            1 => clip(label, ENTRY),
+            _ => format!("{} ({count} times)", clip(label, ENTRY)),
         };
         let names: Vec<String> = last.iter().map(name).collect();
         let rest = if more > 0 { format!("; and {more} earlier") } else { String::new() };
@@ -248,24 +248,20 @@ fn faults_at(actor: &Actor, since: u64, bands: &[Band]) -> String {
 
 fn circle(text: &mut String, explanation: &Explanation) {
     let Some(first) = explanation.cycle.first() else { return };
-    let _ = write!(text, "<h3>The cycle</h3>\n<p class=\"circle\"><b>{}</b>", html(&first.from));
+    let _ = write!(text, "<h3>The cycle</h3>\n<p class=\"circle\"><b>T{}</b>", first.from);
     for arrow in &explanation.cycle {
-        let _ = write!(
-            text,
-            " <span class=\"arrow\"><i>{}</i> ⟶</span> <b>{}</b>",
-            html(arrow.kind),
-            html(&arrow.to)
-        );
+        let _ =
+            write!(text, " <span class=\"arrow\"><i>{}</i> ⟶</span> <b>T{}</b>", arrow.relation, arrow.to);
     }
     text.push_str("</p>\n<ol>");
     for arrow in &explanation.cycle {
         let _ = write!(
             text,
-            "<li><b>{}</b> before <b>{}</b> ({}): {}</li>",
-            html(&arrow.from),
-            html(&arrow.to),
-            html(arrow.kind),
-            prose(&clip(&arrow.why, ACTOR))
+            "<li><b>T{}</b> before <b>T{}</b> ({}): {}</li>",
+            arrow.from,
+            arrow.to,
+            arrow.relation,
+            prose(&clip(&arrow.why, ENTRY))
         );
     }
     text.push_str("</ol>\n");
@@ -276,7 +272,7 @@ fn sections(text: &mut String, explanation: &Explanation) {
     for section in &explanation.points {
         let _ = write!(text, "<div><h3>{}</h3><ul>", html(section.heading));
         for line in &section.lines {
-            let _ = write!(text, "<li>{}</li>", prose(&clip(line, ACTOR)));
+            let _ = write!(text, "<li>{}</li>", prose(&clip(line, ENTRY)));
         }
         text.push_str("</ul></div>");
     }
@@ -356,7 +352,7 @@ fn verdicts(text: &mut String, title: &str, hint: &str, findings: &[&VerdictCard
         findings.len()
     );
     for card in findings {
-        summary(text, card, ACTOR);
+        summary(text, card, ENTRY);
         sections(text, &card.explanation);
         text.push_str("</details>\n");
     }
@@ -371,13 +367,13 @@ fn summary(text: &mut String, card: &VerdictCard, characters: usize) {
         pill(card.tone, &card.word),
         html(&card.explanation.property),
         prose(&clip(&card.explanation.sentence, characters)),
-        html(&clip(&card.note, ACTOR))
+        html(&clip(&card.note, ENTRY))
     );
 }
 
 fn remarks(text: &mut String, page: &Page) {
     let mut shown =
-        Vec::from_iter(page.remarks.iter().take(REMARKS).map(|remark| clip(remark, 4 * ACTOR).to_string()));
+        Vec::from_iter(page.remarks.iter().take(REMARKS).map(|remark| clip(remark, 4 * ENTRY).to_string()));
     if page.remarks.len() > REMARKS {
         shown.push(format!("and {} more", page.remarks.len() - REMARKS));
     }

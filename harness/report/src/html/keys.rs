@@ -3,14 +3,14 @@
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
-use checker::history::{Key, Op, Operation, Outcome, Reply, Value};
+use checker::history::{Key, Op, Operation, Outcome, ProcessId, Reply, Value};
 use checker::linearizability::{self, Break, describe};
-use checker::verdict::{Budget, Caller};
+use checker::verdict::{Budget, Caller, ProcessNamer};
 
 use super::escape::{clip, cost};
 use super::items;
 use super::page::{BarShape, Chart, Item, Tab};
-use crate::explain::{Actor, ExplainContext, time};
+use crate::explain::{ExplainContext, ProofEntry, time};
 
 /// Bars on the tab of a violated key.
 const BARS_VIOLATED: usize = 3_000;
@@ -40,15 +40,19 @@ const BREAK: &str = "!";
 struct KeyOperations<'m> {
     key: &'m Key,
     total: u64,
-    /// The actors of counterexamples on it, by position of the operation.
-    core: Vec<(usize, Actor)>,
+    /// The entries of counterexamples on it, by position of the operation.
+    core: Vec<(usize, ProofEntry)>,
     /// Positions of its operations; only of keys that are drawn.
     own: Vec<u32>,
 }
 
-/// The chart of a history, and for each list of actors the tab that shows them.
+/// The chart of a history, and for each list of entries the tab that shows them.
 /// Without `ordered`, no order is looked for, so no answer is marked as wrong only because it fits no order.
-pub fn draw(context: &ExplainContext<'_>, cores: &[&[Actor]], ordered: bool) -> (Chart, Vec<Option<usize>>) {
+pub fn draw(
+    context: &ExplainContext<'_>,
+    cores: &[&[ProofEntry]],
+    ordered: bool,
+) -> (Chart, Vec<Option<usize>>) {
     let mut keys = keys(context, cores);
     let rest = keys.split_off(keys.len().min(TABS));
     own_operations(&mut keys, context);
@@ -58,8 +62,8 @@ pub fn draw(context: &ExplainContext<'_>, cores: &[&[Actor]], ordered: bool) -> 
     let mut left = TEXT;
     let tabs: Vec<Tab> =
         keys.iter().map(|key| tab(key, context, ordered.then_some(&budget), &mut left)).collect();
-    let shown = |core: &&[Actor]| {
-        let first = core.iter().find_map(|actor| actor.operation)?;
+    let shown = |core: &&[ProofEntry]| {
+        let first = core.iter().find_map(|entry| entry.operation)?;
         keys.iter().position(|key| key.core.iter().any(|(at, _)| *at == first))
     };
     let shown = cores.iter().map(shown).collect();
@@ -75,7 +79,7 @@ pub fn draw(context: &ExplainContext<'_>, cores: &[&[Actor]], ordered: bool) -> 
 }
 
 /// The keys, the violated ones first, then the largest.
-fn keys<'m>(context: &ExplainContext<'m>, cores: &[&[Actor]]) -> Vec<KeyOperations<'m>> {
+fn keys<'m>(context: &ExplainContext<'m>, cores: &[&[ProofEntry]]) -> Vec<KeyOperations<'m>> {
     let mut at: HashMap<&Key, usize> = HashMap::new();
     let mut keys: Vec<KeyOperations<'m>> = Vec::new();
     for operation in context.recording.operations().filter(|o| !context.origin.is_added(o)) {
@@ -86,12 +90,12 @@ fn keys<'m>(context: &ExplainContext<'m>, cores: &[&[Actor]]) -> Vec<KeyOperatio
         });
         keys[slot].total += 1;
     }
-    for actor in cores.iter().copied().flatten() {
-        let Some(operation) = actor.operation else { continue };
+    for entry in cores.iter().copied().flatten() {
+        let Some(operation) = entry.operation else { continue };
         if let Some(&slot) = at.get(context.recording.operation(operation).op.key())
             && keys[slot].core.iter().all(|(known, _)| *known != operation)
         {
-            keys[slot].core.push((operation, actor.clone()));
+            keys[slot].core.push((operation, entry.clone()));
         }
     }
     keys.sort_by(|a, b| {
@@ -128,16 +132,16 @@ fn tab(
     let order = budget.and_then(|budget| order(key, context, budget));
     let places = order.as_ref().map(|order| places(&order.operations, context)).unwrap_or_default();
     let broken = order.as_ref().and_then(|order| order.breaks_at).map(|breaks| breaks.operation);
-    let actor = |position: usize| key.core.iter().find(|(at, _)| *at == position).map(|(_, actor)| actor);
+    let entry = |position: usize| key.core.iter().find(|(at, _)| *at == position).map(|(_, entry)| entry);
     let letter = |position: usize| {
-        let found = actor(position).map(|actor| actor.letter.clone());
+        let found = entry(position).map(|entry| entry.letter.clone());
         found.or((broken == Some(position)).then(|| BREAK.to_owned())).unwrap_or_default()
     };
     let mut items: Vec<Item> = picked
         .iter()
         .map(|&own| {
             let order = places.get(&position(own)).copied();
-            let is_wrong = actor(position(own)).is_some_and(|actor| actor.is_wrong);
+            let is_wrong = entry(position(own)).is_some_and(|entry| entry.is_wrong);
             Item { letter: letter(position(own)), is_wrong, order, ..item(&at(own), context) }
         })
         .collect();
@@ -158,7 +162,7 @@ fn tab(
     items.retain(|_| keep.next() == Some(&true));
     let mut keep = fits.iter();
     picked.retain(|_| keep.next() == Some(&true));
-    let lanes = into_lanes(&mut items, |item| at(picked[item]).process.0);
+    let lanes = into_lanes(&mut items, |item| at(picked[item]).process.0, context.namer);
     let span = whole((0..key.own.len()).map(at));
     Tab {
         label: clip(&key.key.to_string(), LONG),
@@ -270,7 +274,7 @@ fn item(operation: &Operation<'_>, context: &ExplainContext<'_>) -> Item {
     if let Some(why) = why {
         words.push_str(&format!(" ({why})"));
     }
-    let who = Caller::new(operation.process.0).via(operation.node).to_string();
+    let who = Caller::new(operation.process).via(operation.node).text(context.namer);
     let lines = context.origin.lines(operation);
     Item {
         start: operation.invoked.time,
@@ -309,7 +313,11 @@ fn label(op: &Op, reply: Option<&Reply>) -> String {
 }
 
 /// Puts the bars into rows. Processes that follow each other share a row. One of the counterexample has its own, with its name.
-pub(super) fn into_lanes(items: &mut [Item], process: impl Fn(usize) -> u64) -> Vec<String> {
+pub(super) fn into_lanes(
+    items: &mut [Item],
+    process: impl Fn(usize) -> u64,
+    namer: ProcessNamer<'_>,
+) -> Vec<String> {
     let mut processes: Vec<u64> = (0..items.len()).map(&process).collect();
     let of: Vec<u64> = processes.clone();
     processes.sort_unstable();
@@ -357,8 +365,10 @@ pub(super) fn into_lanes(items: &mut [Item], process: impl Fn(usize) -> u64) -> 
     names
         .into_iter()
         .map(|processes| match processes.as_slice() {
-            [first, others @ ..] if !others.is_empty() => format!("{} +{}", Caller::new(first), others.len()),
-            [only, ..] => Caller::new(only).to_string(),
+            [first, others @ ..] if !others.is_empty() => {
+                format!("{} +{}", namer(ProcessId(*first)), others.len())
+            }
+            [only, ..] => namer(ProcessId(*only)),
             [] => String::new(),
         })
         .collect()

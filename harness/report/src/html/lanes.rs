@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use super::escape::{clip, cost};
 use super::page::{Band, Mark};
-use crate::explain::Actor;
+use crate::explain::ProofEntry;
 use crate::timeline::{Line, LineClass, NodeState, NodeTimeline, RoleSpan, RunTimeline, faults};
 
 /// Changes of role of all nodes together, and faults.
@@ -34,7 +34,7 @@ const INTERVALS: usize = 20_000;
 #[derive(Debug, Serialize)]
 pub struct Lanes {
     nodes: Vec<Lane>,
-    /// The actors of the first counterexample.
+    /// The entries of the first counterexample.
     calls: Vec<Call>,
     traffic: Traffic,
     lines: Vec<LogLine>,
@@ -86,9 +86,9 @@ struct LogLine(Nanos, String, &'static str, &'static str, String, String);
 struct Anchors(Vec<Nanos>);
 
 impl Anchors {
-    fn new(proof: &[Actor], end: Nanos) -> Self {
+    fn new(proof: &[ProofEntry], end: Nanos) -> Self {
         let mut times: Vec<Nanos> =
-            proof.iter().flat_map(|actor| [Some(actor.start), actor.end]).flatten().collect();
+            proof.iter().flat_map(|entry| [Some(entry.start), entry.end]).flatten().collect();
         if proof.is_empty() {
             times.push(end);
         }
@@ -114,7 +114,11 @@ impl Anchors {
 }
 
 /// The lanes, and the faults that all figures of the page show.
-pub(super) fn of(timeline: &RunTimeline, samples: &[TrafficSample], proof: &[Actor]) -> (Lanes, Vec<Band>) {
+pub(super) fn of(
+    timeline: &RunTimeline,
+    samples: &[TrafficSample],
+    proof: &[ProofEntry],
+) -> (Lanes, Vec<Band>) {
     let anchors = Anchors::new(proof, timeline.end);
     let faults =
         anchors.nearest(&timeline.faults, FAULTS, |fault| (fault.start, fault.end().unwrap_or(Nanos::MAX)));
@@ -219,14 +223,14 @@ fn band(fault: &FaultSpan) -> Band {
     }
 }
 
-fn call(actor: &Actor) -> Call {
+fn call(entry: &ProofEntry) -> Call {
     Call {
-        from: actor.start,
-        to: actor.end,
-        letter: actor.letter.clone(),
-        what: clip(&actor.what, LONG),
-        who: clip(&actor.who, LONG),
-        wrong: actor.is_wrong,
+        from: entry.start,
+        to: entry.end,
+        letter: entry.letter.clone(),
+        what: clip(&entry.what, LONG),
+        who: clip(&entry.who, LONG),
+        wrong: entry.is_wrong,
     }
 }
 

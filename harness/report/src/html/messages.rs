@@ -14,34 +14,34 @@ use rundir::{FaultOutcome, FaultSpan, StepRecord};
 
 use super::sequence::{RowShape, Sequence, SequenceRow};
 use super::{items, steps};
-use crate::explain::Actor;
+use crate::explain::ProofEntry;
 use crate::timeline::faults;
 
 /// The number of rows nearest to the counterexample that the diagram draws. Up to half as many rows of faults
 /// are drawn in addition.
 const ROWS: usize = 60;
 
-/// The diagram up to the last of these actors.
+/// The diagram up to the last of these entries.
 pub(super) fn around(
     trace: &PackedTrace,
     faults: &[FaultSpan],
     steps: &[StepRecord],
-    actors: &[Actor],
+    entries: &[ProofEntry],
 ) -> Option<Sequence> {
     if trace.is_empty() {
         return None;
     }
-    let end = |actor: &Actor| actor.end.unwrap_or(actor.start);
-    let until = actors.iter().map(end).max()?;
+    let end = |entry: &ProofEntry| entry.end.unwrap_or(entry.start);
+    let until = entries.iter().map(end).max()?;
     let mut nodes = trace.nodes.clone();
     nodes.sort_by_key(|name| (name.len(), name.clone()));
     let column = |who: &str| nodes.iter().position(|name| who.rsplit(' ').next() == Some(name));
-    let proof = actors.iter().map(|actor| SequenceRow {
-        at: end(actor),
-        shape: if actor.is_wrong { RowShape::Wrong } else { RowShape::Proof }(column(
-            actor.node().unwrap_or(&actor.who),
-        )),
-        words: format!("{}: {}", actor.letter, actor.what),
+    let proof = entries.iter().map(|entry| SequenceRow {
+        at: end(entry),
+        shape: if entry.is_wrong { RowShape::Wrong } else { RowShape::Proof }(
+            entry.actor.at_node().and_then(column),
+        ),
+        words: format!("{}: {}", entry.letter, entry.what),
     });
     let steps: Vec<&StepRecord> = steps.iter().filter(|step| steps::interferes(step)).collect();
     let faults = faults.iter().flat_map(|fault| fault_rows(fault, &steps));
@@ -222,7 +222,9 @@ impl Rows<'_> {
 
 #[cfg(test)]
 mod tests {
+    use checker::history::ProcessId;
     use checker::trace::TraceBuilder;
+    use checker::verdict::{Actor, Caller};
 
     use super::*;
 
@@ -231,10 +233,11 @@ mod tests {
         let lines =
             lines.enumerate().map(|(t, (node, rest))| format!(r#"{{"t":{t},"n":"{node}","term":1,{rest}}}"#));
         builder.read("trace", lines).unwrap();
-        let actor = Actor {
+        let entry = ProofEntry {
             letter: "a".to_owned(),
             who: "process 1 via n2".to_owned(),
-            caller: Some(checker::verdict::Caller::new(1).via(Some("n2"))),
+            actor: Actor::Client(Caller::new(ProcessId(1)).via(Some("n2"))),
+            call: None,
             what: "read <b>".to_owned(),
             start: 0,
             end: Some(end),
@@ -243,7 +246,7 @@ mod tests {
             events: None,
             is_wrong: false,
         };
-        around(&PackedTrace::of(&builder.finish()), &[], &[], &[actor]).unwrap()
+        around(&PackedTrace::of(&builder.finish()), &[], &[], &[entry]).unwrap()
     }
 
     #[test]

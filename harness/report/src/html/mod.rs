@@ -6,7 +6,6 @@
 //! counterexample. There is no server, and no way to load more. The picture of operations as bars follows Porcupine's
 //! visualisation (<https://github.com/anishathalye/porcupine>).
 
-mod clients;
 mod document;
 pub(crate) mod escape;
 mod figures;

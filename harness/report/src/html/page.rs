@@ -153,9 +153,9 @@ pub struct Item {
     pub end: Option<u64>,
     pub shape: BarShape,
     pub label: String,
-    /// The letter of the counterexample's actor; `!` where the longest order breaks; empty for others.
+    /// The letter of the counterexample's entry; `!` where the longest order breaks; empty for others.
     pub letter: String,
-    /// Whether it is the actor that completes the contradiction.
+    /// Whether it is the entry that completes the contradiction.
     pub is_wrong: bool,
     /// The place in the order that was found, from 1, and the moment of the effect there.
     pub order: Option<(usize, u64)>,

@@ -7,7 +7,8 @@ use checker::history::{Operation, Outcome, Recording, visible};
 use checker::linearizability::FailedCas;
 use checker::properties::names::LINEARIZABLE;
 use checker::properties::{self, PropertyInput};
-use checker::verdict::{Budget, Verdict};
+use checker::verdict::{Budget, Verdict, process_name};
+use judge::proof::client_name;
 use judge::{Check, Expected, Judged, Judgement, ThresholdMeaning, traces_again};
 use nemesis::target::Effect;
 use rundir::layout::RunDir;
@@ -17,8 +18,8 @@ use util::exit::Exit;
 
 use super::escape::clip;
 use super::page::{Chart, Mark, Page, Table, Tone, VerdictCard};
-use super::{CallEnd, HistoryTimeline, clients, keys, lanes, messages, question, steps};
-use crate::explain::{Actor, ExplainContext, LineMapping, TimeUnit, explain};
+use super::{CallEnd, HistoryTimeline, keys, lanes, messages, question, steps};
+use crate::explain::{ExplainContext, LineMapping, ProofEntry, TimeUnit, explain};
 use crate::timeline::{RunTimeline, faults, title};
 
 /// Rows of the table of faults.
@@ -61,14 +62,13 @@ pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
         phases: recorded.record.as_ref().map_or(&[], |record| &record.phases),
         environment: &environment,
     });
-    clients::name(&mut page);
     page.question = question::read(dir);
     if page.question.is_some() {
         let (word, tone) = question::result(judged.exit, &plan.suite.expect);
         page.word = word.to_owned();
         page.tone = tone;
     }
-    let proof = page.findings.first().map_or(&[][..], |first| &first.explanation.actors);
+    let proof = page.findings.first().map_or(&[][..], |first| &first.explanation.entries);
     let (lanes, bands) = lanes::of(&timeline, &dir.traffic(), proof);
     page.lanes = Some(lanes);
     page.picture.bands = bands;
@@ -98,18 +98,19 @@ pub fn material(recording: &Recording, room: usize) -> ExplainContext<'_> {
         unit: TimeUnit::Seconds,
         origin: LineMapping { added: 0, first_line: Some(FIRST_LINE) },
         room,
+        namer: &process_name,
     }
 }
 
 fn of(run: &RunData<'_>) -> Page {
     let judged = run.judged;
-    let context = material(run.recording, run.room);
+    let context = ExplainContext { namer: &client_name, ..material(run.recording, run.room) };
     let mut findings: Vec<VerdictCard> =
         judged.checks.iter().map(|check| card(check, &context, run)).collect();
     // The heading and the first proof are about the same violation.
     let first = run.timeline.violation.as_ref().map(|violation| &violation.check);
     findings.sort_by_key(|VerdictCard { explanation, tone, .. }| {
-        (explanation.actors.is_empty(), *tone == Tone::Expected, Some(&explanation.property) != first)
+        (explanation.entries.is_empty(), *tone == Tone::Expected, Some(&explanation.property) != first)
     });
     let chart = chart(run, &context, &mut findings);
     let calls = || run.recording.operations().map(call);
@@ -181,10 +182,11 @@ fn card(check: &Check, context: &ExplainContext<'_>, run: &RunData<'_>) -> Verdi
     };
     let mut explanation = explain(&check.name, &check.verdict, context);
     if check.name == judge::NODES_STAY_UP {
-        for actor in &mut explanation.actors {
-            if let Some(exit) = run.exits.iter().find(|exit| exit.node == actor.who && exit.at == actor.start)
+        for entry in &mut explanation.entries {
+            if let Some(exit) =
+                run.exits.iter().find(|exit| entry.actor.is_node(&exit.node) && exit.at == entry.start)
             {
-                actor.what = with_crash_message(exit, run.timeline);
+                entry.what = with_crash_message(exit, run.timeline);
             }
         }
     }
@@ -206,9 +208,9 @@ fn chart(run: &RunData<'_>, context: &ExplainContext<'_>, findings: &mut [Verdic
     let of_trace = |card: &VerdictCard| {
         properties::find(&card.explanation.property).is_some_and(|kind| kind.needs == PropertyInput::Trace)
     };
-    let cores: Vec<&[Actor]> = findings
+    let cores: Vec<&[ProofEntry]> = findings
         .iter()
-        .map(|card| if of_trace(card) { &[][..] } else { &card.explanation.actors[..] })
+        .map(|card| if of_trace(card) { &[][..] } else { &card.explanation.entries[..] })
         .collect();
     let ordered = run.plan.suite.checks.iter().any(|used| used.check == LINEARIZABLE);
     let (mut chart, shown) = keys::draw(context, &cores, ordered);

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 
 use super::escape::{clip, html};
 use super::figures::label;
-use crate::explain::{Actor, Explanation, OperationBar, Sketch};
+use crate::explain::{Explanation, OperationBar, ProofEntry, Sketch};
 
 const ROW: usize = 46;
 /// The most characters below a bar.
@@ -33,13 +33,13 @@ pub(super) fn svg(explanation: &Explanation) -> String {
             html(&clip(row, 14))
         );
     }
-    for (bar, actor) in sketch.bars.iter().zip(&explanation.actors[sketch.skipped..]) {
-        put(&mut text, sketch, bar, actor);
+    for (bar, entry) in sketch.bars.iter().zip(&explanation.entries[sketch.skipped..]) {
+        put(&mut text, sketch, bar, entry);
     }
     text + "</svg></div>"
 }
 
-fn put(text: &mut String, sketch: &Sketch, bar: &OperationBar, actor: &Actor) {
+fn put(text: &mut String, sketch: &Sketch, bar: &OperationBar, entry: &ProofEntry) {
     let x = |column: usize| 3.0 + column as f64 * 97.0 / sketch.columns as f64;
     let from = x(bar.from);
     let to = bar.to.map_or(100.0, x);
@@ -47,10 +47,10 @@ fn put(text: &mut String, sketch: &Sketch, bar: &OperationBar, actor: &Actor) {
     let _ = write!(
         text,
         "<g class=\"call{}\" data-at=\"{}\" data-who=\"{}\"><title>{}</title>",
-        if actor.is_wrong { " wrong" } else { "" },
-        actor.start,
-        html(&actor.who),
-        html(&clip(&format!("{}: {}", actor.letter, actor.what), 400))
+        if entry.is_wrong { " wrong" } else { "" },
+        entry.start,
+        html(&entry.who),
+        html(&clip(&format!("{}: {}", entry.letter, entry.what), 400))
     );
     let _ = match bar.to {
         Some(end) if end == bar.from => {
@@ -67,7 +67,7 @@ fn put(text: &mut String, sketch: &Sketch, bar: &OperationBar, actor: &Actor) {
             to - from
         ),
     };
-    let node = actor.node().filter(|node| to - from >= 6.0 + 3.0 * node.chars().count() as f64);
+    let node = entry.node().filter(|node| to - from >= 6.0 + 3.0 * node.chars().count() as f64);
     let _ = write!(
         text,
         "<text class=\"letter\" x=\"{:.2}%\" y=\"{}\" text-anchor=\"middle\">{}<tspan class=\"via\">{}</tspan></text>",
@@ -79,6 +79,6 @@ fn put(text: &mut String, sketch: &Sketch, bar: &OperationBar, actor: &Actor) {
     // The words reach up to the next bar of the row.
     let behind = sketch.bars.iter().filter(|other| other.row == bar.row && other.from > bar.from);
     let until = behind.map(|other| other.from).min().map_or(100.0, x);
-    label(text, "words", from, until, y + 24, &clip(actor.what.lines().next().unwrap_or_default(), WORDS));
+    label(text, "words", from, until, y + 24, &clip(entry.what.lines().next().unwrap_or_default(), WORDS));
     text.push_str("</g>");
 }

@@ -1,9 +1,9 @@
 //! Pages of made-up histories: well formed, harmless, and small whatever is in them.
 
 use checker::history::formats::{Clock, Specification};
-use checker::history::{Key, Op, Operation, Outcome, ProcessId, Recorder, Recording, Reply, Value, visible};
-use checker::linearizability::{FailedCas, describe};
-use checker::verdict::{Counterexample, Evidence, Verdict};
+use checker::history::{Key, Op, Outcome, ProcessId, Recorder, Recording, Reply, Value, visible};
+use checker::linearizability::{FailedCas, evidence};
+use checker::verdict::{Counterexample, Verdict, process_name};
 
 use super::*;
 use crate::explain::{ExplainContext, Explanation, LineMapping, TimeUnit, explain};
@@ -47,18 +47,9 @@ impl Made {
     }
 }
 
-fn evidence(operation: Operation<'_>) -> Evidence {
-    Evidence {
-        start: operation.invoked.time,
-        end: operation.acknowledged().map(|point| point.time),
-        who: format!("process {} via n1", operation.process.0),
-        what: describe(operation.op, operation.reply()),
-    }
-}
-
 fn explained(context: &ExplainContext<'_>, core: &[usize], summary: &str) -> Explanation {
-    let evidence = core.iter().map(|&at| evidence(context.recording.operation(at))).collect();
-    let verdict = Verdict::Violated(Counterexample { summary: summary.to_owned(), evidence });
+    let evidence = core.iter().map(|&at| evidence(&context.recording.operation(at))).collect();
+    let verdict = Verdict::Violated(Counterexample::new(summary, evidence));
     explain("linearizable", &verdict, context)
 }
 
@@ -73,9 +64,10 @@ fn page(recording: &Recording, core: &[usize], summary: &str) -> (Page, String) 
         unit: TimeUnit::Milliseconds,
         origin,
         room: usize::MAX,
+        namer: &process_name,
     };
     let explanation = explained(&context, core, summary);
-    let (mut picture, shown) = draw_operations(&context, &[&explanation.actors], true);
+    let (mut picture, shown) = draw_operations(&context, &[&explanation.entries], true);
     let tab = shown[0];
     let finding = VerdictCard {
         word: "VIOLATED".to_owned(),
@@ -240,7 +232,7 @@ fn a_long_history_makes_a_small_page() {
     let tab = &page.picture.tabs[0];
     let letters: Vec<&str> =
         tab.items.iter().map(|item| item.letter.as_str()).filter(|l| *l == "a" || *l == "b").collect();
-    assert_eq!(letters, ["a"], "the second actor is on another key");
+    assert_eq!(letters, ["a"], "the second entry is on another key");
     assert_eq!(
         page.picture.tabs.iter().map(|tab| u64::from(tab.density.iter().sum::<u32>())).sum::<u64>(),
         page.picture.tabs.iter().map(|tab| tab.total).sum::<u64>()

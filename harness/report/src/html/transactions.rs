@@ -2,13 +2,13 @@
 
 use checker::history::formats::Clock;
 use checker::transactions::{Fate, Objects, Transactions};
-use checker::verdict::Caller;
+use checker::verdict::ProcessNamer;
 
 use super::escape::{clip, cost};
 use super::items;
 use super::keys::into_lanes;
 use super::page::{BarShape, Chart, Item, Tab};
-use crate::explain::Actor;
+use crate::explain::ProofEntry;
 
 /// Bars that are drawn.
 const BARS: usize = 2_500;
@@ -18,22 +18,25 @@ const TEXT: usize = 1_000_000;
 const SHORT: usize = 32;
 const LONG: usize = 320;
 
-/// The picture of the transactions around these actors, and the tab that shows them.
+/// The picture of the transactions around these entries, and the tab that shows them.
 pub fn picture(
     transactions: &Transactions,
     objects: Objects,
-    core: &[Actor],
+    core: &[ProofEntry],
     clock: Clock,
+    namer: ProcessNamer<'_>,
 ) -> (Chart, Option<usize>) {
     let list = &transactions.list;
-    let found: Vec<(usize, &Actor)> =
-        core.iter().filter_map(|actor| Some((find(transactions, objects, actor)?, actor))).collect();
+    let position =
+        |entry: &ProofEntry| list.iter().position(|transaction| Some(transaction.invoked) == entry.call);
+    let found: Vec<(usize, &ProofEntry)> =
+        core.iter().filter_map(|entry| Some((position(entry)?, entry))).collect();
     let positions: Vec<usize> = found.iter().map(|(at, _)| *at).collect();
     let mut picked = items::pick(list.len(), |at| list[at].times, &positions, BARS);
     let mut items: Vec<Item> = picked
         .iter()
         .map(|&at| {
-            let actor = found.iter().find(|(core, _)| *core == at).map(|(_, actor)| actor);
+            let entry = found.iter().find(|(core, _)| *core == at).map(|(_, entry)| entry);
             let words = objects.describe(transactions, &list[at]);
             Item {
                 start: list[at].times.0,
@@ -44,10 +47,10 @@ pub fn picture(
                     Fate::Unknown => BarShape::Unknown,
                 },
                 label: clip(&words, SHORT),
-                letter: actor.map(|actor| actor.letter.clone()).unwrap_or_default(),
-                is_wrong: actor.is_some_and(|actor| actor.is_wrong),
+                letter: entry.map(|entry| entry.letter.clone()).unwrap_or_default(),
+                is_wrong: entry.is_some_and(|entry| entry.is_wrong),
                 words: clip(&words, LONG),
-                who: Caller::new(list[at].process.0).to_string(),
+                who: namer(list[at].process),
                 ..Item::default()
             }
         })
@@ -64,7 +67,7 @@ pub fn picture(
     items.retain(|_| kept.next() == Some(&true));
     let mut kept = keep.iter();
     picked.retain(|_| kept.next() == Some(&true));
-    let lanes = into_lanes(&mut items, |at| list[picked[at]].process.0);
+    let lanes = into_lanes(&mut items, |at| list[picked[at]].process.0, namer);
     let whole = |positions: &mut dyn Iterator<Item = usize>| {
         positions.fold((u64::MAX, 0), |(from, to): (u64, u64), at| {
             let (start, end) = list[at].times;
@@ -88,11 +91,4 @@ pub fn picture(
     let shown = tab.violated.then_some(0);
     let chart = Chart { tabs: vec![tab], ..Chart::new(clock) };
     (chart, shown)
-}
-
-fn find(transactions: &Transactions, objects: Objects, actor: &Actor) -> Option<usize> {
-    let process = actor.caller.as_ref()?.process_id()?;
-    let same =
-        |t: &checker::transactions::Transaction| t.process == process && t.times == (actor.start, actor.end);
-    transactions.list.iter().position(|t| same(t) && objects.describe(transactions, t) == actor.what)
 }

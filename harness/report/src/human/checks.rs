@@ -41,7 +41,7 @@ pub(super) fn lines(judged: &Judged, detail: Detail, style: Style) -> String {
 fn is_news(check: &Check, judged: &Judged) -> bool {
     let Verdict::Holds(coverage) = &check.verdict else { return true };
     let is_first = judged.checks.first().is_some_and(|first| first.name == check.name);
-    let has_remark = is_weak(coverage) || coverage.has_remarks();
+    let has_remark = is_weak(coverage) || !coverage.remarks.is_empty();
     check.is_claim() || has_remark || is_first && !has_violation(judged)
 }
 
@@ -92,7 +92,7 @@ fn line(check: &Check, judged: &Judged, detail: Detail, style: Style) -> String 
     };
     let (mark, body) = match (&check.verdict, check.expected) {
         (Verdict::Holds(coverage), _) if check.had_nothing_to_judge() => {
-            (style.faint("--"), format!("{}: nothing to judge: {}", check.name, counted(0, &coverage.unit)))
+            (style.faint("--"), format!("{}: nothing to judge: {}", check.name, coverage.text()))
         }
         (Verdict::Holds(_), _) if is_contradicted => (
             style.faint("--"),

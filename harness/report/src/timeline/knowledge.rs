@@ -57,8 +57,7 @@ impl RunTimeline {
         };
         let end = violation.end();
         let last = violation.proof.iter().max_by_key(|evidence| evidence.end.unwrap_or(evidence.start));
-        let wrong = last
-            .and_then(|evidence| evidence.caller().map_or(Some(evidence.who.clone()), |caller| caller.node));
+        let wrong = last.and_then(|evidence| evidence.actor.at_node()).map(str::to_owned);
         let elections =
             self.nodes.iter().filter_map(|node| Some((last_leadership(&node.spans, end)?.from, &node.name)));
         let leader = elections.max().filter(|_| !self.has_shards).map(|(_, node)| node.clone());

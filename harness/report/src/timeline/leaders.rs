@@ -2,8 +2,8 @@
 //!
 //! Invariant: no leader change during a proof is left out. If there are many, the middle ones share a row.
 
+use checker::history::Operation;
 use checker::linearizability::describe;
-use judge::proof::MissedUpdate;
 use rundir::Nanos;
 
 use super::relevance::Relevance;
@@ -81,9 +81,14 @@ impl RunTimeline {
     }
 
     /// What tells the causes of a missed update apart: the role of the node that answered, and whether a node still had the update.
-    pub(super) fn rows_after_proof(&self, missed: &MissedUpdate<'_>) -> Vec<Row> {
-        let mut rows = Vec::from_iter(self.role_at_wrong_answer(missed));
-        if let Some(read) = missed.seen_again() {
+    pub(super) fn rows_after_proof(
+        &self,
+        good: &Operation<'_>,
+        wrong: &Operation<'_>,
+        seen_again: Option<Operation<'_>>,
+    ) -> Vec<Row> {
+        let mut rows = Vec::from_iter(self.role_at_wrong_answer(good, wrong));
+        if let Some(read) = seen_again {
             let text = format!("still had the missed write: {}", describe(read.op, read.reply()));
             let at = read.completed.unwrap_or(read.invoked).time;
             let row = Row::new(at, RowKind::Fact, text, Relevance::Suspect);
@@ -92,9 +97,9 @@ impl RunTimeline {
         rows
     }
 
-    fn role_at_wrong_answer(&self, missed: &MissedUpdate<'_>) -> Option<Row> {
-        let node = missed.wrong.node?;
-        let at = missed.wrong.completed?.time;
+    fn role_at_wrong_answer(&self, good: &Operation<'_>, wrong: &Operation<'_>) -> Option<Row> {
+        let node = wrong.node?;
+        let at = wrong.completed?.time;
         let spans = &self.nodes.iter().find(|known| known.name == node)?.spans;
         let own = spans.iter().find(|span| (span.from..=span.to).contains(&at))?;
         let leaders = self.leaders();
@@ -102,11 +107,11 @@ impl RunTimeline {
             NodeState::Leader => {
                 let has_taken_over = |other: &&Leader<'_>| {
                     // With several shards, only an answer for the same key shows who the successor is.
-                    let has_served = missed.good.node == Some(other.node) && other.span.earliest <= at;
+                    let has_served = good.node == Some(other.node) && other.span.earliest <= at;
                     let is_later = match own.term {
                         Some(_) => other.span.term > own.term && other.span.from <= at,
                         // A follower may have forwarded the update to the one that led all the time.
-                        None => other.span.from <= missed.good.invoked.time && at <= other.span.to,
+                        None => other.span.from <= good.invoked.time && at <= other.span.to,
                     };
                     other.node != node
                         && other.span.from > own.from
@@ -122,7 +127,7 @@ impl RunTimeline {
             }
             NodeState::Follower => {
                 // After a restart or an election, the whole cluster may lack the update.
-                let between = missed.good.invoked.time..=at;
+                let between = good.invoked.time..=at;
                 let has_restart =
                     self.lines.iter().any(|line| line.kind == LineKind::Start && between.contains(&line.at));
                 let has_election = leaders.iter().any(|leader| between.contains(&leader.span.earliest));

@@ -62,13 +62,14 @@ impl RunTimeline {
     pub(super) fn crash_rows(&self) -> Vec<(&Line, Row)> {
         let Some(violation) = &self.violation else { return Vec::new() };
         let Some(crash) = violation.crashes().first() else { return Vec::new() };
+        let Some(node) = crash.actor.at_node() else { return Vec::new() };
         let mut earlier = &self.lines[..self.lines.partition_point(|line| line.at <= crash.start)];
         if violation.exit_of(crash).is_some() {
             // The node may have been started again before its exit was recorded.
-            let exit = earlier.iter().rposition(|line| line.node == crash.who && line.kind == LineKind::End);
+            let exit = earlier.iter().rposition(|line| line.node == node && line.kind == LineKind::End);
             earlier = &earlier[..exit.unwrap_or(0)];
         }
-        let lines = Self::last_lines(earlier, &crash.who);
+        let lines = Self::last_lines(earlier, node);
         let texts: Vec<&str> = lines.iter().map(|line| &*line.text).collect();
         let Some(excerpt) = crash_message::excerpt(&texts) else { return Vec::new() };
         let mut rows = Vec::new();
@@ -178,8 +179,7 @@ struct LineRanking<'t> {
 
 impl<'t> LineRanking<'t> {
     fn new(timeline: &'t RunTimeline) -> Self {
-        let node =
-            |evidence: &Evidence| evidence.caller().map_or(Some(evidence.who.clone()), |caller| caller.node);
+        let node = |evidence: &Evidence| evidence.actor.at_node().map(str::to_owned);
         let proof = timeline.violation.iter().flat_map(|violation| &violation.proof);
         let calm_until = timeline.faults.first().map_or(0, |first| first.start);
         let is_restart = |line: &&Line| line.kind == LineKind::Start && line.at > calm_until;

@@ -27,9 +27,8 @@ use std::collections::BTreeMap;
 
 use checker::history::{Operation, Outcome, Recording};
 use checker::properties::names::COMMIT_ADVANCES;
-use checker::verdict::{Counterexample, Evidence, Verdict, seconds};
+use checker::verdict::{Counterexample, Evidence, Verdict, ViolationKind, seconds};
 use events::reported::Reported;
-use judge::proof::MissedUpdate;
 use judge::{Check, Judgement};
 use rundir::layout::RunDir;
 use rundir::{ExitRecord, FaultSpan, Intervention, Nanos, Phase};
@@ -206,10 +205,12 @@ impl RunTimeline {
             let commits = timeline.commit_rows(&reports);
             timeline.facts.extend(commits);
         }
-        if let Some(Check { name, verdict: Verdict::Violated(found), .. }) = check
-            && let Some(missed) = MissedUpdate::new(name, found, &recorded.history)
+        if let Some(Check { verdict: Verdict::Violated(found), .. }) = check
+            && let ViolationKind::MissedUpdate { good, wrong, seen_again } = found.kind
+            && let Some((good, wrong)) = recorded.history.call(good).zip(recorded.history.call(wrong))
         {
-            timeline.after_proof = timeline.rows_after_proof(&missed);
+            let seen_again = seen_again.and_then(|read| recorded.history.call(read));
+            timeline.after_proof = timeline.rows_after_proof(&good, &wrong, seen_again);
         }
         timeline
     }
@@ -256,7 +257,7 @@ impl Violation {
 
     /// The record of the exit that a piece of the proof is about.
     fn exit_of(&self, evidence: &Evidence) -> Option<&ExitRecord> {
-        self.exits.iter().find(|exit| exit.node == evidence.who && exit.at == evidence.start)
+        self.exits.iter().find(|exit| evidence.actor.is_node(&exit.node) && exit.at == evidence.start)
     }
 
     /// Adds to the anchors the last time that the harness stopped each crashed node. If a node cannot start,
@@ -264,7 +265,8 @@ impl Violation {
     fn add_earlier_exits(&mut self, lines: &[Line]) {
         let mut kills = Vec::new();
         for crash in self.crashes() {
-            let mut exits = lines.iter().filter(|line| line.kind == LineKind::End && line.node == crash.who);
+            let mut exits =
+                lines.iter().filter(|line| line.kind == LineKind::End && crash.actor.is_node(&line.node));
             let last = exits.rfind(|line| line.at < crash.start && !line.is_unrequested_exit());
             kills.extend(last.map(|line| line.at));
         }

@@ -44,7 +44,8 @@ pub(super) fn loops(violation: &Violation, lines: &[Line], reports: &[Report]) -
     let stuck = violation
         .proof
         .iter()
-        .map(|evidence| (&*evidence.who, last_progress(reports, &evidence.who)))
+        .filter_map(|evidence| evidence.actor.at_node())
+        .map(|node| (node, last_progress(reports, node)))
         .collect();
     find(lines, &stuck, &(first.start..=violation.end()))
 }

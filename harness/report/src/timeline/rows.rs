@@ -6,7 +6,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::verdict::{Caller, Evidence};
-use judge::proof::with_client_names;
+use judge::proof::client_name;
 use rundir::timed_log::ExitCause;
 use rundir::{FaultSpan, Nanos};
 
@@ -177,19 +177,22 @@ impl RunTimeline {
         if let Some(exit) = violation.exit_of(evidence) {
             return row(exit.summary()).at_node(&exit.node);
         }
-        if self.nodes.iter().any(|node| node.name == evidence.who) {
+        if let Some(node) = self.nodes.iter().find(|node| evidence.actor.is_node(&node.name)) {
             let text = message::of(&evidence.what);
             // A failed assertion has no time. At 0 it would seem to precede every fault.
             if at == 0 {
                 let text = format!("(at an unknown time) {text}");
                 return Row::new(violation.end(), RowKind::Proof, text, Relevance::Essential)
-                    .at_node(&evidence.who);
+                    .at_node(&node.name);
             }
-            return row(text).at_node(&evidence.who);
+            return row(text).at_node(&node.name);
         }
-        let mut caller = evidence.caller();
-        let node = caller.as_mut().and_then(|caller| caller.node.take());
-        let who = with_client_names(&caller.as_ref().map_or_else(|| evidence.who.clone(), Caller::to_string));
+        let caller = evidence.actor.caller();
+        let node = caller.and_then(|caller| caller.node.clone());
+        let who = caller.map_or_else(
+            || evidence.actor.to_string(),
+            |caller| Caller { node: None, ..caller.clone() }.text(&client_name),
+        );
         let timing = match evidence.end {
             None => ", no answer".to_owned(),
             Some(end) if evidence.start < end => format!(", sent at {}", seconds(evidence.start)),
@@ -205,7 +208,7 @@ impl RunTimeline {
             line.is_unrequested_exit()
                 && crashes
                     .iter()
-                    .any(|crash| crash.who == line.node && crash.start.abs_diff(line.at) < TOGETHER)
+                    .any(|crash| crash.actor.is_node(&line.node) && crash.start.abs_diff(line.at) < TOGETHER)
         };
         let mut points: BTreeMap<&str, Vec<&Line>> = BTreeMap::new();
         let mut exited = BTreeSet::new();
@@ -307,7 +310,7 @@ fn fault_row(fault: &FaultSpan, window_start: Nanos) -> Row {
 
 /// The crashes after the first one mostly have its cause, so they share a row.
 fn further_crashes(crashes: &[Evidence]) -> Option<Row> {
-    let mut nodes: Vec<&str> = crashes.iter().map(|crash| &*crash.who).collect();
+    let mut nodes: Vec<&str> = crashes.iter().filter_map(|crash| crash.actor.at_node()).collect();
     nodes.sort_by_key(|node| (node.len(), *node));
     nodes.dedup();
     let text = match crashes.len() {

@@ -1,7 +1,6 @@
 //! What happened in a run, in one short sentence.
 
 use checker::verdict::Counterexample;
-use judge::proof::{DamagedValue, MissedUpdate};
 use judge::{Check, Judgement};
 
 use super::message;
@@ -19,13 +18,7 @@ pub(super) fn of_violation(check: &Check, found: &Counterexample, judgement: &Ju
             None => format!("{} {}", exit.node, exit.summary()),
         };
     }
-    if let Some(damaged) = DamagedValue::new(&check.name, found, &recorded.history) {
-        return damaged.title();
-    }
-    match MissedUpdate::new(&check.name, found, &recorded.history) {
-        Some(missed) => missed.title(),
-        None => capitalised(found.summary.split(". ").next().unwrap_or_default()),
-    }
+    capitalised(&found.title)
 }
 
 /// A name such as `n1` keeps its small letter.

@@ -4,6 +4,7 @@
 //! they never follow a change of wording. A caller comes here only if the field for the fact is absent.
 
 pub mod phrases;
+pub mod verdicts;
 
 use stores::system::NodeId;
 

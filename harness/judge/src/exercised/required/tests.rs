@@ -75,11 +75,7 @@ fn required() -> Required {
         span("pause", 90, installed()),
     ];
     let violated = ["linearizable", AUDIT].map(|name| {
-        Check::new(
-            name,
-            Expected::Holds,
-            Verdict::Violated(Counterexample { summary: String::new(), evidence: Vec::new() }),
-        )
+        Check::new(name, Expected::Holds, Verdict::Violated(Counterexample::new(String::new(), Vec::new())))
     });
     let verdict = serde_json::json!({
         "format": 1, "suite": "s", "seed": 1, "directory": "", "cluster": "", "expect": "safe", "exit": "differs", "headline": "",

@@ -1,26 +1,27 @@
 //! The operations or events of a counterexample, each with a letter by which sentences call it.
 
 use checker::history::{Op, Operation};
-use checker::linearizability::describe;
-use checker::verdict::{Caller, Evidence};
+use checker::verdict::{Actor, Evidence};
 
 use super::ExplainContext;
 
 /// One operation or event of a counterexample.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Actor {
+pub struct ProofEntry {
     /// `a`, `b`, ... in the order of time; of transactions `T1`, `T2`, ... as the sentence calls them.
     pub letter: String,
-    /// The actor: "process 12 via n3".
+    /// Who was behind it. A transaction has its number only in `letter`.
+    pub actor: Actor,
+    /// The actor in words: "process 12 via n3".
     pub who: String,
-    /// The client, if the actor is a call or a transaction.
-    pub caller: Option<Caller>,
+    /// The position of its invocation in the history, if it is a call or a transaction.
+    pub call: Option<usize>,
     /// The action, in words: "read r3 -> 17".
     pub what: String,
     pub start: u64,
     /// When it ended; `None` if it is still open, equal to `start` for an instant.
     pub end: Option<u64>,
-    /// The position among the operations of the history, if the actor is one.
+    /// The position among the operations of the history, if the entry is one.
     pub operation: Option<usize>,
     /// The lines of the file at which it began and ended, where they are known.
     pub lines: Option<(u64, Option<u64>)>,
@@ -30,15 +31,10 @@ pub struct Actor {
     pub is_wrong: bool,
 }
 
-impl Actor {
-    /// The node that a call was sent to.
-    pub fn node(&self) -> Option<&str> {
-        self.caller.as_ref()?.node.as_deref()
-    }
-
+impl ProofEntry {
     /// Whether it stands for the initial value of a key.
     pub fn is_initial_value(&self) -> bool {
-        self.who == Evidence::INITIALLY
+        self.actor == Actor::InitialValue
     }
 }
 
@@ -68,17 +64,19 @@ impl LineMapping {
     }
 }
 
-/// The actors behind this evidence.
-pub(super) fn actors(evidence: &[Evidence], context: &ExplainContext<'_>) -> Vec<Actor> {
-    let actor = |position: usize, evidence: &Evidence| {
-        let operation = find(evidence, context);
-        let mut caller = evidence.caller();
-        // A transaction has its label as its letter.
-        let transaction = caller.as_mut().and_then(|caller| caller.transaction.take());
-        Actor {
+/// The entries behind this evidence.
+pub(super) fn entries(evidence: &[Evidence], context: &ExplainContext<'_>) -> Vec<ProofEntry> {
+    let entry = |position: usize, evidence: &Evidence| {
+        let mut actor = evidence.actor.clone();
+        let transaction =
+            if let Actor::Client(caller) = &mut actor { caller.transaction.take() } else { None };
+        let call = evidence.call.filter(|_| transaction.is_none());
+        let operation = call.and_then(|call| context.recording.position_of(call));
+        ProofEntry {
             letter: transaction.map_or_else(|| letter(position), |number| format!("T{number}")),
-            who: caller.as_ref().map_or_else(|| evidence.who.clone(), Caller::to_string),
-            caller,
+            who: actor.text(context.namer),
+            actor,
+            call: evidence.call,
             what: crate::cut::lines(&evidence.what),
             start: evidence.start,
             end: evidence.end,
@@ -91,20 +89,20 @@ pub(super) fn actors(evidence: &[Evidence], context: &ExplainContext<'_>) -> Vec
             is_wrong: false,
         }
     };
-    let mut actors: Vec<Actor> =
-        evidence.iter().enumerate().map(|(at, evidence)| actor(at, evidence)).collect();
+    let mut entries: Vec<ProofEntry> =
+        evidence.iter().enumerate().map(|(at, evidence)| entry(at, evidence)).collect();
     // An acknowledged write says nothing of the state, so only another answer can contradict it.
-    let observes = |actor: &Actor| {
-        actor.operation.is_none_or(|at| {
+    let observes = |entry: &ProofEntry| {
+        entry.operation.is_none_or(|at| {
             let op = context.recording.operation(at).op;
             !matches!(op, Op::Write { .. } | Op::Append { .. } | Op::Add { .. } | Op::Delete { .. })
         })
     };
-    let last = actors.iter_mut().max_by_key(|actor| (actor.end.is_some(), observes(actor), actor.end));
+    let last = entries.iter_mut().max_by_key(|entry| (entry.end.is_some(), observes(entry), entry.end));
     if let Some(last) = last {
         last.is_wrong = true;
     }
-    actors
+    entries
 }
 
 /// a ... z, aa, ab ...
@@ -114,27 +112,6 @@ fn letter(position: usize) -> String {
         0 => last.to_string(),
         more => format!("{}{last}", letter(more - 1)),
     }
-}
-
-/// The operation behind this evidence: a process has one call open at a time.
-fn find(evidence: &Evidence, context: &ExplainContext<'_>) -> Option<usize> {
-    let recording = context.recording;
-    if evidence.who == Evidence::INITIALLY {
-        let words = |operation: &Operation<'_>| describe(operation.op, operation.reply()) == evidence.what;
-        let mut added = recording.operations().take_while(|operation| context.origin.is_added(operation));
-        return added.position(|operation| words(&operation));
-    }
-    let process = evidence.caller().filter(|caller| caller.transaction.is_none())?.process_id()?;
-    // Times need not grow from line to line.
-    let same_time = recording.operations().enumerate().filter(|(_, o)| o.invoked.time == evidence.start);
-    let of_process = same_time.filter(|(_, o)| o.process == process);
-    let end = |operation: &Operation<'_>| operation.settled().map(|point| point.time) == evidence.end;
-    let mut of_process: Vec<(usize, Operation<'_>)> = of_process.collect();
-    // A clock may be so coarse that a process makes several calls at one time.
-    if of_process.len() > 1 {
-        of_process.retain(|(_, o)| end(o) && evidence.what.starts_with(&describe(o.op, o.reply())));
-    }
-    of_process.first().map(|(at, _)| *at)
 }
 
 #[cfg(test)]
