@@ -6,10 +6,12 @@ mod timing;
 use std::fmt::Write as _;
 use std::time::{Duration, Instant};
 
-use checker::history::{Event, EventBody, History, Key, Op, Outcome, ProcessId, Reply, Value, jsonl};
+use checker::history::{
+    Event, EventBody, History, Key, Op, Outcome, ProcessId, Recording, Reply, Value, jsonl,
+};
 use checker::linearizability::{FailedCas, check};
-use checker::properties::{Run, registry};
-use checker::trace::{Trace, TraceBuilder};
+use checker::properties::{PackedRun, registry};
+use checker::trace::{PackedTrace, Trace, TraceBuilder};
 use checker::verdict::{Budget, Verdict};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
@@ -146,15 +148,16 @@ fn judge() {
         text.len() >> 20,
         bytes >> 20
     );
-    let trace = parse(&traces);
+    let trace = PackedTrace::of(&parse(&traces));
 
     let holds = |verdict| assert!(matches!(verdict, Verdict::Holds(_)), "{verdict:?}");
     measure("record 600,000 events", || written(&history).len());
     measure("read the history", || jsonl::read(text.split_inclusive('\n')).expect("it was written by us"));
     measure("linearizable", || holds(check(&history, FailedCas::Observe, &budget)));
     measure("read the traces", || parse(&traces));
-    for kind in registry().iter().filter(|kind| kind.needs == checker::properties::PropertyInput::Trace) {
-        let run = Run { history: &history, final_reads_from: None, trace: &trace };
+    let no_calls = Recording::default();
+    let run = PackedRun { trace: &trace, ..PackedRun::of_history(&no_calls, None) };
+    for kind in registry().iter().filter(|kind| kind.needs.is_trace()) {
         measure(kind.name, || holds((kind.judge)(&run, &Default::default(), &budget)));
     }
 }

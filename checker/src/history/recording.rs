@@ -47,7 +47,7 @@ pub struct Recording {
 
 impl Recording {
     /// Pairs the events of a history into operations. It does not check that the times never decrease.
-    pub(crate) fn new(history: History) -> Result<Recording, Malformed> {
+    pub fn new(history: History) -> Result<Recording, Malformed> {
         let mut recorder = Recorder::default();
         for Event { time, process, node, body } in history.events {
             match body {

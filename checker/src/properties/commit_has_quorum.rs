@@ -12,8 +12,10 @@
 //! acknowledgement of each follower that falls short. Reference: Ongaro & Ousterhout, section 5.3.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::{EventKind, EventKinds};
 
 use super::configurations::{TracedConfigurations, VoterSets};
+use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
@@ -25,9 +27,12 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A leader commits an entry only after a majority of its configuration has acknowledged the entry in that term.",
     example: "checks: [commit-has-quorum]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(CONFIGURATION_EVENTS.and(EventKinds::of(&[
+        EventKind::Role,
+        EventKind::Ack,
+        EventKind::Commit,
+    ]))),
+    judge,
 };
 
 /// The acknowledgements that the traces of all nodes report.

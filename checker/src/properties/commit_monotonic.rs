@@ -10,8 +10,10 @@
 //! the node.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::{EventKind, EventKinds};
 
 use super::by_index::ByIndex;
+use super::input::LOG_EVENTS;
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
@@ -24,9 +26,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node's commit index never falls while it runs, and its applied entries never change.",
     example: "checks: [commit-monotonic]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(LOG_EVENTS.and(EventKinds::of(&[EventKind::Commit, EventKind::Apply]))),
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {

@@ -8,6 +8,10 @@
 //! configuration before, or it counts by members that nobody agreed on. The reader of a violation sees the configuration and the
 //! removal. Reference: Ongaro's thesis, section 4.1.
 
+use vocabulary::event::EventKind::{Append, Truncate};
+use vocabulary::event::EventKinds;
+
+use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
@@ -19,9 +23,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node gives a configuration up when its entry leaves the log.",
     example: "checks: [config-in-log]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(CONFIGURATION_EVENTS.and(EventKinds::of(&[Append, Truncate]))),
+    judge,
 };
 
 /// The latest configuration in the log of a node.

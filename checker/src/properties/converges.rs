@@ -17,7 +17,6 @@ use super::{PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Op, Operation, Recording, Value, visible};
 use crate::model::change;
 use crate::params::Params;
-use crate::trace::PackedTrace;
 use crate::verdict::{Budget, Verdict};
 pub(super) use counter::Increments;
 
@@ -27,20 +26,13 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [converges]",
     settings: &[],
     needs: PropertyInput::HistoryAndFinalReads,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
-    // Without a time limit, no difference lasts too long.
-    converges_within(run, u64::MAX, budget)
-}
-
-/// The property `converges` for a store whose replicas may take `within_ns` to agree.
-///
 /// An update of unknown outcome may take effect between two final reads. So a difference between replicas is a violation only if
-/// the final reads show that it lasted that long. Any other difference at the end is inconclusive.
-pub fn converges_within(run: &PackedRun<'_>, within_ns: u64, budget: &Budget<'_>) -> Verdict {
+/// the final reads show that it outlasted the time to converge. Any other difference at the end is inconclusive.
+fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+    let within_ns = run.convergence_ns.unwrap_or(u64::MAX);
     judge_keys(run, budget, "final reads", &|operations| {
         let Some(calls) = KeyCalls::new(operations, &|read| is_final(run, read)) else { return Ok(0) };
         calls.final_reads_hold()?;
@@ -54,7 +46,7 @@ pub fn converges_within(run: &PackedRun<'_>, within_ns: u64, budget: &Budget<'_>
 /// `finals` holds the positions of the final reads among the operations.
 pub(crate) fn judge_earlier_reads(history: &Recording, finals: &[usize], budget: &Budget<'_>) -> Verdict {
     let starts: FxHashSet<usize> = finals.iter().map(|at| history.operation(*at).invoked.index).collect();
-    let run = PackedRun { history, final_reads_from: None, trace: &PackedTrace::default() };
+    let run = PackedRun::of_history(history, None);
     judge_keys(&run, budget, "operations", &|operations| {
         if let Some(calls) = KeyCalls::new(operations, &|read| starts.contains(&read.invoked.index)) {
             calls.earlier_reads_hold()?;

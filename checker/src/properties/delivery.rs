@@ -24,8 +24,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         doc: "Whether an element may be delivered twice. Most brokers deliver at least once.",
     }],
     needs: PropertyInput::HistoryAndFinalReads,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {

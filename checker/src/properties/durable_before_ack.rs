@@ -9,6 +9,9 @@
 //! acknowledgement, or the commit that counts the leader itself, and the last sync before it. Reference: Ongaro & Ousterhout,
 //! figure 2 (persistent state is updated on stable storage before responding to RPCs).
 
+use vocabulary::event::EventKind::{Ack, Boot, Commit, Fsync, Snapshot, Truncate};
+use vocabulary::event::EventKinds;
+
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
@@ -20,9 +23,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "An entry is durable on a node before the node acknowledges it, or counts its own copy as the leader.",
     example: "checks: [durable-before-ack]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Boot, Ack, Commit, Fsync, Truncate, Snapshot])),
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {

@@ -9,8 +9,11 @@
 //! The reader of a violation sees the election and the votes. Reference: Ongaro & Ousterhout, section 5.2.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Role, Vote};
+use vocabulary::event::EventKinds;
 
 use super::configurations::VoterSets;
+use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
@@ -22,9 +25,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A majority voted for each leader in its term.",
     example: "checks: [election-has-quorum]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(CONFIGURATION_EVENTS.and(EventKinds::of(&[Role, Vote]))),
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {

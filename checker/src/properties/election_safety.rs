@@ -8,6 +8,8 @@
 //! figure 3. One node that leads a term again after a restart is not counted: there still was only one leader.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::Role;
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
@@ -20,9 +22,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "At most one node leads in any term.",
     example: "checks: [election-safety]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Role])),
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {

@@ -7,7 +7,6 @@ mod kafka;
 use super::{PackedRun, PropertyKind, echoes, log_order, unique_ids};
 use crate::history::{EventBody, History, Op, Outcome, Recording, Reply, Value};
 use crate::params::{Param, Params};
-use crate::trace::PackedTrace;
 use crate::verdict::{Budget, Verdict};
 
 /// The workload of such a history.
@@ -65,10 +64,10 @@ impl RecordedExercise {
         let mut params = Params::default();
         params.0.extend(settings.map(|(name, word)| (name.to_owned(), Param::Text(word.to_owned()))));
         let check = |history: &Recording| {
-            let run = PackedRun { history, final_reads_from: None, trace: &PackedTrace::default() };
+            let run = PackedRun::of_history(history, None);
             match self {
                 Self::Kafka => log_order::judge_logs(&run, &params, kafka::send_start(recording), budget),
-                _ => (self.property().judge_packed)(&run, &params, budget),
+                _ => (self.property().judge)(&run, &params, budget),
             }
         };
         let verdict = match self {

@@ -26,8 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         doc: "The isolation level that the store promises.",
     }],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {

@@ -10,6 +10,7 @@
 //! The reader of a violation sees the promise and the event that broke it. Reference: Ongaro & Ousterhout, figure 2.
 
 use rustc_hash::FxHashSet;
+use vocabulary::event::{EventKind, EventKinds};
 
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
@@ -22,9 +23,14 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node keeps its vote and its acknowledged entries, and serves no leader of an earlier term.",
     example: "checks: [keeps-promises]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[
+        EventKind::Boot,
+        EventKind::Role,
+        EventKind::Vote,
+        EventKind::Ack,
+        EventKind::Truncate,
+    ])),
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {

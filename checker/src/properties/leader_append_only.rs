@@ -8,6 +8,8 @@
 //! removal. Reference: Ongaro & Ousterhout, figure 3.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Boot, Role, Truncate};
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
@@ -20,9 +22,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A leader never removes entries of its own log.",
     example: "checks: [leader-append-only]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Boot, Role, Truncate])),
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {

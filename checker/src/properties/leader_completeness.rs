@@ -12,7 +12,10 @@
 
 use std::collections::BTreeMap;
 
+use vocabulary::event::{EventKind, EventKinds};
+
 use super::by_index::ByIndex;
+use super::input::LOG_EVENTS;
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
@@ -25,9 +28,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "An entry that was committed in a term is in the log of every leader of a later term.",
     example: "checks: [leader-completeness]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(LOG_EVENTS.and(EventKinds::of(&[EventKind::Role, EventKind::Commit]))),
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {

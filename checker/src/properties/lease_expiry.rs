@@ -57,23 +57,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         },
     ],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    judge,
 };
-
-/// What was done to the cluster, in the times of the history.
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
-pub struct Disturbances {
-    /// The faults and the changes of the leader.
-    pub periods: Vec<Range<u64>>,
-    /// The start of the first fault that moved a clock. Its effect on deadlines may outlast the fault.
-    pub first_clock_fault: Option<u64>,
-    /// The name of each new leader, by the time at which it was first seen.
-    pub leaders: BTreeMap<u64, String>,
-    /// Whether the store promises less than linearizability.
-    pub allows_stale_reads: bool,
-}
 
 /// The verdict, and a sentence for each promise that the run could not test.
 #[derive(Clone, Debug)]
@@ -111,16 +96,11 @@ impl LeaseViolation {
 }
 
 fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
-    judge_leases(run, params, &Disturbances::default(), budget).verdict
+    judge_leases(run, params, budget).verdict
 }
 
-/// Judges the leases of a run whose faults are known.
-pub fn judge_leases(
-    run: &PackedRun<'_>,
-    params: &Params,
-    disturbances: &Disturbances,
-    budget: &Budget<'_>,
-) -> LeaseJudgement {
+/// Judges the leases of a run, and tells what it could not test.
+pub fn judge_leases(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> LeaseJudgement {
     let decided = |verdict| LeaseJudgement { verdict, unchecked: Vec::new() };
     let duration = |setting, usual_ns| match params.0.get(setting) {
         Some(Param::Duration(ns)) => *ns,
@@ -128,11 +108,11 @@ pub fn judge_leases(
     };
     let expiry_delay_ns = duration("expiry-delay", lease::USUAL_EXPIRY_DELAY_NS);
     let resolution_ns = duration("resolution", lease::USUAL_RESOLUTION_NS);
-    let clocks_right_until = disturbances.first_clock_fault.unwrap_or(u64::MAX);
+    let clocks_right_until = run.disturbances.first_clock_fault.unwrap_or(u64::MAX);
     let judged_until = if is_set(params, "clock-faults", "judge") { u64::MAX } else { clocks_right_until };
-    let calm = calm_periods(run, disturbances);
+    let calm = calm_periods(run);
     let mut tally = Tally::default();
-    let mut returns = Returns::new(run, disturbances);
+    let mut returns = Returns::new(run);
     for calls in LeaseCalls::all(run) {
         let calls = match calls {
             Ok(calls) => calls,
@@ -368,9 +348,9 @@ fn seconds(ns: u64) -> String {
 
 /// The periods in which the store is known to have been healthy, in the order of time. Each lies between two acknowledged grants, and
 /// has one in every half of a TTL.
-fn calm_periods(run: &PackedRun<'_>, disturbances: &Disturbances) -> Vec<Range<u64>> {
-    let mut troubled = disturbances.periods.clone();
-    troubled.extend(disturbances.first_clock_fault.map(|start| start..u64::MAX));
+fn calm_periods(run: &PackedRun<'_>) -> Vec<Range<u64>> {
+    let mut troubled = run.disturbances.periods.clone();
+    troubled.extend(run.disturbances.first_clock_fault.map(|start| start..u64::MAX));
     let mut grants = Vec::new();
     for call in run.history.operations() {
         match (call.settled(), call.completed) {

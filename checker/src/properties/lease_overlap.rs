@@ -11,6 +11,8 @@
 //! a violation sees the election and the two answers. Reference: Ongaro's thesis, section 6.4.1.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Read, Role};
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
@@ -28,9 +30,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         default: Some("100ms"),
         doc: "How far apart the two answers must be to count as a violation.",
     }],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Role, Read])),
+    judge,
 };
 
 const SLACK_NS: u64 = 100_000_000;

@@ -26,8 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         doc: "Whether a CAS that found another value proves that the key did not hold the expected one.",
     }],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {

@@ -12,6 +12,7 @@
 use rustc_hash::FxHashMap;
 
 use super::by_index::ByIndex;
+use super::input::LOG_EVENTS;
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
@@ -24,9 +25,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "If two logs have an entry with the same index and term, they are equal up to that entry.",
     example: "checks: [log-matching]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(LOG_EVENTS),
+    judge,
 };
 
 /// The first append that was seen for an index and a term.

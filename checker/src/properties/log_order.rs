@@ -39,8 +39,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         },
     ],
     needs: PropertyInput::HistoryAndFinalReads,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    judge,
 };
 
 /// What a history shows about the start of each send.

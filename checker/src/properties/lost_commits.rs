@@ -44,8 +44,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         doc: "With `acknowledged`, an update of unknown outcome may vanish although a read has shown it.",
     }],
     needs: PropertyInput::HistoryAndFinalReads,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    judge,
 };
 
 /// The updates that a store must keep.

@@ -20,6 +20,7 @@ mod election_safety;
 mod evidence;
 mod exactly_once;
 mod exercises;
+mod input;
 mod isolation;
 mod keeps_promises;
 mod leader_append_only;
@@ -33,7 +34,6 @@ mod lost_commits;
 mod monotonic_reads;
 mod mutual_exclusion;
 pub mod names;
-mod needs;
 mod quorum_overlap;
 mod read_after_write;
 mod read_your_writes;
@@ -53,48 +53,15 @@ mod watch_order;
 mod tests;
 
 pub use anomalies::{Anomalies, StaleRead, count_anomalies, count_anomalies_with};
-pub use converges::converges_within;
 pub(crate) use converges::judge_earlier_reads;
 pub use exercises::RecordedExercise;
-pub use lease_expiry::{Disturbances, LeaseJudgement, LeaseViolation, judge_leases};
+pub use input::{Disturbances, PackedRun, PropertyInput};
+pub use lease_expiry::{LeaseJudgement, LeaseViolation, judge_leases};
 
-use crate::history::{History, Recording};
+use vocabulary::event::EventKinds;
+
 use crate::params::{Params, Setting};
-use crate::trace::{PackedTrace, Trace};
-use crate::verdict::{Budget, Cause, Verdict};
-
-/// The input of a property.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PropertyInput {
-    /// The operations that the clients saw.
-    History,
-    /// The operations that the clients saw, with reads of every key after all faults were healed.
-    HistoryAndFinalReads,
-    /// The events that the nodes recorded.
-    Trace,
-}
-
-/// One run, as recorded.
-#[derive(Clone, Copy, Debug)]
-pub struct Run<'a> {
-    /// The calls and answers of the clients.
-    pub history: &'a History,
-    /// The position in the history of the first event of the final reads; `None` if there were none.
-    pub final_reads_from: Option<usize>,
-    /// The traces of the nodes; empty for a system without traces.
-    pub trace: &'a Trace,
-}
-
-/// One run in the form in which long ones are held.
-#[derive(Clone, Copy, Debug)]
-pub struct PackedRun<'a> {
-    /// The calls and answers of the clients.
-    pub history: &'a Recording,
-    /// The position in the history of the first event of the final reads; `None` if there were none.
-    pub final_reads_from: Option<usize>,
-    /// The traces of the nodes; empty for a system without traces.
-    pub trace: &'a PackedTrace,
-}
+use crate::verdict::{Budget, Verdict};
 
 /// An entry of the registry.
 #[derive(Clone, Copy, Debug)]
@@ -107,13 +74,19 @@ pub struct PropertyKind {
     pub example: &'static str,
     pub settings: &'static [Setting],
     pub needs: PropertyInput,
-    pub judge: fn(&Run<'_>, &Params, &Budget<'_>) -> Verdict,
-    /// Judges a run that is packed. This is how a long one is judged.
-    pub judge_packed: JudgePacked,
+    /// Judges a run with these settings. The memory of the run does not count against the budget.
+    pub judge: fn(&PackedRun<'_>, &Params, &Budget<'_>) -> Verdict,
 }
 
-/// Judges a packed run with these settings. The memory of the run does not count against the budget.
-pub type JudgePacked = fn(&PackedRun<'_>, &Params, &Budget<'_>) -> Verdict;
+impl PropertyKind {
+    /// The events that a store has to trace for this property.
+    pub fn events(&self) -> EventKinds {
+        match self.needs {
+            PropertyInput::Trace(events) => events,
+            PropertyInput::History | PropertyInput::HistoryAndFinalReads => EventKinds::NONE,
+        }
+    }
+}
 
 static REGISTRY: &[PropertyKind] = &[
     linearizable::KIND,
@@ -152,28 +125,6 @@ static REGISTRY: &[PropertyKind] = &[
     config_in_log::KIND,
 ];
 
-/// Packs the history, which is all that this property looks at, and judges it.
-fn judge_history(run: &Run<'_>, params: &Params, budget: &Budget<'_>, judge: JudgePacked) -> Verdict {
-    let packed = run.history.operations().and_then(|_| Recording::new(run.history.clone()));
-    let history = match packed {
-        Ok(history) => history,
-        Err(malformed) => {
-            let reason = format!("the history is damaged: {malformed}");
-            return Verdict::Inconclusive(Cause::Evidence { reason });
-        }
-    };
-    let trace = PackedTrace::default();
-    let run = PackedRun { history: &history, final_reads_from: run.final_reads_from, trace: &trace };
-    judge(&run, params, budget)
-}
-
-/// Packs the trace, which is all that this property looks at, and judges it.
-fn judge_trace(run: &Run<'_>, params: &Params, budget: &Budget<'_>, judge: JudgePacked) -> Verdict {
-    let history = Recording::default();
-    let trace = PackedTrace::of(run.trace);
-    judge(&PackedRun { history: &history, final_reads_from: None, trace: &trace }, params, budget)
-}
-
 pub fn registry() -> &'static [PropertyKind] {
     REGISTRY
 }
@@ -182,7 +133,3 @@ pub fn registry() -> &'static [PropertyKind] {
 pub fn find(name: &str) -> Option<&'static PropertyKind> {
     REGISTRY.iter().find(|kind| kind.name == name)
 }
-
-#[deprecated(note = "renamed to `PropertyInput`")]
-#[doc(hidden)]
-pub use self::PropertyInput as Needs;

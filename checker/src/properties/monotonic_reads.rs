@@ -23,8 +23,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [monotonic-reads]",
     settings: &[],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {

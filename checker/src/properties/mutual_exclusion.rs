@@ -31,8 +31,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [mutual-exclusion]",
     settings: &[],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    judge,
 };
 
 /// A lock that was given to somebody.

@@ -10,6 +10,7 @@
 //! Ousterhout, section 6.
 
 use super::configurations::{TracedConfigurations, VoterSets, sort_nodes};
+use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
@@ -22,9 +23,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "Any majority of a configuration shares a node with any majority of the one before it.",
     example: "checks: [quorum-overlap]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(CONFIGURATION_EVENTS),
+    judge,
 };
 
 /// With more nodes than this not all sets of them are tried.

@@ -20,8 +20,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [read-after-write]",
     settings: &[],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    judge,
 };
 
 const READ: &str = "a read";

@@ -9,6 +9,8 @@
 //! sees the two events. Reference: Ongaro & Ousterhout, figure 4; thesis, section 9.6 for pre-candidates.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Boot, Role, Term};
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
@@ -21,9 +23,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node changes its role only as Raft allows.",
     example: "checks: [role-transitions]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Boot, Role, Term])),
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {

@@ -28,8 +28,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         doc: "How long reads may still return a value after it was replaced.",
     }],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {

@@ -10,6 +10,8 @@
 //! sees the two hashes. Reference: Ongaro & Ousterhout, section 2, and etcd's issue 13766.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::State;
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
@@ -22,9 +24,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "Replicas that applied entries up to the same index have the same state.",
     example: "checks: [state-hash-equal]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[State])),
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {

@@ -9,6 +9,8 @@
 //! two applications. Reference: Ongaro & Ousterhout, figure 3.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Apply, Boot, Snapshot};
+use vocabulary::event::EventKinds;
 
 use super::by_index::ByIndex;
 use super::walk::Walk;
@@ -22,9 +24,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "No two nodes ever apply different entries at one index.",
     example: "checks: [state-machine-safety]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Boot, Apply, Snapshot])),
+    judge,
 };
 
 /// The known facts about the entry that was applied at an index.

@@ -11,6 +11,8 @@
 //! persistent and increases monotonically).
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Ack, Boot, Fsync, Role, Term, Vote};
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
@@ -23,9 +25,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node's current term never falls, also across restarts.",
     example: "checks: [term-monotonic]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Boot, Role, Term, Vote, Ack, Fsync])),
+    judge,
 };
 
 /// The highest terms of a node, each with the event.

@@ -11,9 +11,9 @@ mod sessions;
 mod workloads;
 
 use super::*;
-use crate::history::{Event, EventBody, Key, Op, Outcome, ProcessId, Reply, Value};
+use crate::history::{Event, EventBody, History, Key, Op, Outcome, ProcessId, Recording, Reply, Value};
 use crate::params::{Param, Params};
-use crate::trace::{Torn, TraceBuilder};
+use crate::trace::{PackedTrace, Torn, Trace, TraceBuilder};
 use crate::verdict::{Cause, Coverage, render};
 
 const BUDGET: Budget<'static> = Budget { expired: &never, memory_bytes: 1 << 30 };
@@ -63,6 +63,10 @@ fn field(word: &str) -> String {
     format!(r#","{name}":{value}"#)
 }
 
+fn packed(history: History) -> Recording {
+    Recording::new(history).unwrap()
+}
+
 fn judge_run(name: &str, history: &History, final_reads_from: Option<usize>, trace: &Trace) -> Verdict {
     let kind = find(name).unwrap();
     let params = Params(
@@ -71,7 +75,9 @@ fn judge_run(name: &str, history: &History, final_reads_from: Option<usize>, tra
             .filter_map(|s| Some((s.name.to_owned(), Param::Text(s.default?.to_owned()))))
             .collect(),
     );
-    let verdict = (kind.judge)(&Run { history, final_reads_from, trace }, &params, &BUDGET);
+    let (history, trace) = (packed(history.clone()), PackedTrace::of(trace));
+    let run = PackedRun { trace: &trace, ..PackedRun::of_history(&history, final_reads_from) };
+    let verdict = (kind.judge)(&run, &params, &BUDGET);
     println!("{}", render(name, &verdict));
     verdict
 }
@@ -103,7 +109,8 @@ fn in_turn(check: &str, calls: &str, read: &dyn Fn(&str) -> Turn) -> Verdict {
     }
     let words: Vec<&str> = check.split(' ').collect();
     let params = words[1..].chunks(2).map(|pair| (pair[0].to_owned(), Param::Text(pair[1].to_owned())));
-    let run = Run { history: &history, final_reads_from, trace: &Trace::default() };
+    let history = packed(history);
+    let run = PackedRun::of_history(&history, final_reads_from);
     (find(words[0]).unwrap().judge)(&run, &Params(params.collect()), &BUDGET)
 }
 
@@ -148,6 +155,7 @@ fn the_registry_is_well_formed() {
         assert!(kind.name.chars().all(|c| c.is_ascii_lowercase() || c == '-'), "{}", kind.name);
         assert!(kind.example.starts_with("checks: [") && kind.example.contains(kind.name));
         assert!(kind.summary.ends_with('.'));
+        assert_eq!(kind.needs.is_trace(), kind.events() != EventKinds::NONE, "{}", kind.name);
         assert!(registry()[..at].iter().all(|other| other.name != kind.name));
         assert_eq!(find(kind.name).unwrap().name, kind.name);
     }
@@ -156,7 +164,7 @@ fn the_registry_is_well_formed() {
 
 #[test]
 fn a_missing_trace_decides_nothing() {
-    for kind in registry().iter().filter(|kind| kind.needs == PropertyInput::Trace) {
+    for kind in registry().iter().filter(|kind| kind.needs.is_trace()) {
         assert!(
             matches!(on_trace(kind.name, ""), Verdict::Inconclusive(Cause::Evidence { .. })),
             "{}",

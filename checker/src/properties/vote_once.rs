@@ -8,6 +8,8 @@
 //! same vote again is allowed. Reference: Ongaro & Ousterhout, section 5.2.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Boot, Vote};
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
 use super::{PackedRun, PropertyInput, PropertyKind, evidence};
@@ -20,9 +22,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node votes for at most one candidate in a term, also across restarts.",
     example: "checks: [vote-once]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Boot, Vote])),
+    judge,
 };
 
 fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {

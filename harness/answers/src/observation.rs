@@ -6,8 +6,8 @@ use std::num::NonZeroU64;
 use std::path::Path;
 
 use checker::history::Recording;
+use checker::properties;
 use checker::properties::names::{COMMIT_ADVANCES, CONVERGES, ISOLATION, LOST_COMMITS, STALE_READ};
-use checker::properties::{self, PropertyInput};
 use checker::verdict::Verdict as CheckVerdict;
 use judge::{Check, Covered, Item, Judgement, NODES_STAY_UP, RECOVERS, Recovery, Required};
 use nemesis::target::Effect;
@@ -225,7 +225,7 @@ fn end_of_clients(judgement: &Judgement) -> Nanos {
 }
 
 fn is_of_history(check: &Check) -> bool {
-    properties::find(&check.name).is_some_and(|kind| kind.needs != PropertyInput::Trace)
+    properties::find(&check.name).is_some_and(|kind| !kind.needs.is_trace())
 }
 
 fn violation(

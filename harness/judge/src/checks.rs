@@ -5,8 +5,8 @@
 
 use std::time::{Duration, Instant};
 
-use checker::properties::names::{CONVERGES, ISOLATION, LEASE_EXPIRY, LOST_COMMITS};
-use checker::properties::{self, PackedRun, PropertyInput, PropertyKind};
+use checker::properties::names::{ISOLATION, LOST_COMMITS};
+use checker::properties::{self, PackedRun, PropertyInput};
 use checker::trace::PackedTrace;
 use checker::verdict::{Budget, Cause, Verdict};
 use rundir::layout::RunDir;
@@ -30,8 +30,9 @@ pub(super) fn judge(
     let reading = Budget { expired: &expired, memory_bytes: limits.memory / 3 * 2 };
     let facts = suite.system.facts();
     let is_reported = |check: &CheckUse| reported::decides(&check.check, &facts);
-    let is_of_trace =
-        |check: &CheckUse| properties::find(&check.check).is_some_and(of_trace) && !is_reported(check);
+    let is_of_trace = |check: &CheckUse| {
+        properties::find(&check.check).is_some_and(|kind| kind.needs.is_trace()) && !is_reported(check)
+    };
 
     // This has one slot for each check of the suite, so that the two passes keep the suite's order.
     let mut of_traces: Vec<Option<Check>> = Vec::new();
@@ -84,18 +85,14 @@ pub fn shows_loss(suite: &Suite, dir: &RunDir, from: usize) -> Option<bool> {
         return None;
     }
     let history = super::history_of(dir);
-    let run = PackedRun { history: &history, final_reads_from: Some(from), trace: &PackedTrace::default() };
+    let run = PackedRun::of_history(&history, Some(from));
     let begun = Instant::now();
     let budget =
         Budget { expired: &|| begun.elapsed() > TIMEOUT, memory_bytes: JudgeLimits::default().memory };
-    match (properties::find(LOST_COMMITS)?.judge_packed)(&run, &suite.loss_settings(), &budget) {
+    match (properties::find(LOST_COMMITS)?.judge)(&run, &suite.loss_settings(), &budget) {
         Verdict::Inconclusive(Cause::Time { .. } | Cause::Memory { .. }) => None,
         verdict => Some(matches!(verdict, Verdict::Violated(_))),
     }
-}
-
-fn of_trace(kind: &PropertyKind) -> bool {
-    kind.needs == PropertyInput::Trace
 }
 
 /// What a check may spend.
@@ -126,13 +123,14 @@ fn property(
         let verdict = undecided(format!("this raftcheck knows no property called {}", check.check));
         return timed(check, suite, begun, verdict);
     };
-    let run = PackedRun { history: &recorded.history, final_reads_from: recorded.final_reads_from(), trace };
-    let verdict = match suite.convergence_ns() {
-        Some(within_ns) if kind.name == CONVERGES => properties::converges_within(&run, within_ns, &budget),
-        _ if kind.name == LEASE_EXPIRY => leases::judge(suite, check, recorded, &budget).verdict,
-        _ => (kind.judge_packed)(&run, &check.settings, &budget),
+    let run = PackedRun {
+        history: &recorded.history,
+        final_reads_from: recorded.final_reads_from(),
+        trace,
+        convergence_ns: suite.convergence_ns(),
+        disturbances: &leases::disturbances(suite, recorded),
     };
-    let verdict = match verdict {
+    let verdict = match (kind.judge)(&run, &check.settings, &budget) {
         // Incomplete evidence can still prove a violation. It can never prove that there is none.
         Verdict::Violated(found) => Verdict::Violated(proof::restate(kind.name, found, recorded)),
         Verdict::Inconclusive(cause) => {
@@ -142,7 +140,7 @@ fn property(
             Some(missing) => Verdict::Inconclusive(missing),
             // A user who names a check wants an answer, and a run with nothing to examine did not test it.
             // Checks of client operations have a threshold instead.
-            None if coverage.examined == 0 && check.named && of_trace(kind) => {
+            None if coverage.examined == 0 && check.named && kind.needs.is_trace() => {
                 undecided(format!("there were no {}", coverage.unit))
             }
             None => Verdict::Holds(coverage),
@@ -154,7 +152,7 @@ fn property(
 /// The budget that ran out before the input of a property was read in full, if any did.
 fn spent(needs: PropertyInput, recorded: &RecordedRun) -> Option<&Cause> {
     match needs {
-        PropertyInput::Trace => recorded.trace_spent.as_ref(),
+        PropertyInput::Trace(_) => recorded.trace_spent.as_ref(),
         PropertyInput::History | PropertyInput::HistoryAndFinalReads => recorded.history_spent.as_ref(),
     }
 }
@@ -163,7 +161,7 @@ fn spent(needs: PropertyInput, recorded: &RecordedRun) -> Option<&Cause> {
 fn missing(needs: PropertyInput, recorded: &RecordedRun) -> Option<Cause> {
     if let Some(cause) = spent(needs, recorded) {
         Some(cause.clone())
-    } else if needs == PropertyInput::Trace {
+    } else if needs.is_trace() {
         recorded.trace_damage.clone().map(|reason| Cause::Evidence { reason })
     } else {
         None

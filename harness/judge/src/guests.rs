@@ -5,8 +5,8 @@
 use std::collections::HashSet;
 
 use checker::history::{Key, Op, Recording, Reply, Value, visible};
+use checker::properties;
 use checker::properties::names::{LINEARIZABLE, LOST_COMMITS, READ_AFTER_WRITE};
-use checker::properties::{self, PropertyInput};
 use checker::verdict::{Cause, Coverage, Evidence, Verdict, counted};
 use rundir::guests::{CommandRecord, GuestRecord};
 use suite::Suite;
@@ -60,7 +60,7 @@ pub(super) fn amend(suite: &Suite, recorded: &RecordedRun, checks: &mut Vec<Chec
 /// A program may write without recording it. If a read shows that, the history is incomplete and proves nothing.
 fn doubt(guests: &GuestRecord, history: &Recording, checks: &mut [Check]) -> Option<String> {
     let is_of_history =
-        |check: &Check| properties::find(&check.name).is_some_and(|kind| kind.needs != PropertyInput::Trace);
+        |check: &Check| properties::find(&check.name).is_some_and(|kind| !kind.needs.is_trace());
     let doubtful: Vec<&mut Check> =
         checks.iter_mut().filter(|check| check.is_violated() && is_of_history(check)).collect();
     if doubtful.is_empty() {

@@ -5,7 +5,6 @@ use std::time::{Duration, Instant};
 
 use checker::history::{Key, Operation, Outcome};
 use checker::properties::{Anomalies, PackedRun, count_anomalies_with};
-use checker::trace::PackedTrace;
 use checker::verdict::Budget;
 use rundir::Nanos;
 use suite::{ProgressKind, Suite};
@@ -21,9 +20,7 @@ impl RecordedRun {
         if self.history_spent.is_some() || self.damage.is_some() {
             return None;
         }
-        let trace = PackedTrace::default();
-        let run =
-            PackedRun { history: &self.history, final_reads_from: self.final_reads_from(), trace: &trace };
+        let run = PackedRun::of_history(&self.history, self.final_reads_from());
         let begun = Instant::now();
         let expired = || begun.elapsed() > COUNTING_TIMEOUT;
         let budget = Budget { expired: &expired, memory_bytes: JudgeLimits::default().memory };

@@ -98,9 +98,8 @@ fn holds(implication: Implication, name: &str, suite: &Suite) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use checker::history::{Event, EventBody, History, Key, Op, Outcome, ProcessId, Reply, Value};
-    use checker::properties::{self, Run};
-    use checker::trace::TraceBuilder;
+    use checker::history::{Event, EventBody, History, Key, Op, Outcome, ProcessId, Recording, Reply, Value};
+    use checker::properties::{self, PackedRun};
     use checker::verdict::{Budget, Counterexample, Coverage, Verdict};
     use rand::{RngExt, SeedableRng};
     use rand_chacha::ChaCha8Rng;
@@ -220,11 +219,11 @@ mod tests {
 
     #[test]
     fn certain_means_in_every_history() {
-        let trace = TraceBuilder::new(0).finish();
         let mut seen = std::collections::BTreeSet::new();
         for seed in testkit::seeds(testkit::quick_or_full(200, 4000)) {
             let (history, from) = history(&mut ChaCha8Rng::seed_from_u64(seed));
-            let run = Run { history: &history, final_reads_from: Some(from), trace: &trace };
+            let history = Recording::new(history).unwrap();
+            let run = PackedRun::of_history(&history, Some(from));
             let judge = |name: &str| {
                 let kind = properties::find(name).expect(name);
                 let budget = Budget { expired: &|| false, memory_bytes: 1 << 26 };

@@ -1,35 +1,25 @@
 //! Tells `lease-expiry` what a history does not show: the faults of the run, and its changes of the leader.
 
 use checker::properties::names::LEASE_EXPIRY;
-use checker::properties::{self, Disturbances, LeaseJudgement, PackedRun};
-use checker::trace::PackedTrace;
+use checker::properties::{self, Disturbances, PackedRun};
 use checker::verdict::Budget;
 use rundir::Phase;
 use stores::facts::Consistency;
-use suite::{CheckUse, Suite};
+use suite::Suite;
 
 use super::evidence::RecordedRun;
 use super::limits::JudgeLimits;
-
-pub(super) fn judge(
-    suite: &Suite,
-    check: &CheckUse,
-    recorded: &RecordedRun,
-    budget: &Budget<'_>,
-) -> LeaseJudgement {
-    let trace = PackedTrace::default();
-    let run = PackedRun { history: &recorded.history, final_reads_from: None, trace: &trace };
-    properties::judge_leases(&run, &check.settings, &disturbances(suite, recorded), budget)
-}
 
 /// The promises about leases that the run could not test.
 pub(super) fn unchecked(suite: &Suite, recorded: &RecordedRun) -> Vec<String> {
     let budget = Budget { expired: &|| false, memory_bytes: JudgeLimits::default().memory };
     let checks = suite.checks.iter().filter(|used| used.check == LEASE_EXPIRY);
-    checks.flat_map(|check| judge(suite, check, recorded, &budget).unchecked).collect()
+    let disturbances = &disturbances(suite, recorded);
+    let run = PackedRun { disturbances, ..PackedRun::of_history(&recorded.history, None) };
+    checks.flat_map(|check| properties::judge_leases(&run, &check.settings, &budget).unchecked).collect()
 }
 
-fn disturbances(suite: &Suite, recorded: &RecordedRun) -> Disturbances {
+pub(super) fn disturbances(suite: &Suite, recorded: &RecordedRun) -> Disturbances {
     let faults = || recorded.faults.spans.iter().filter(|span| span.was_injected());
     let mut disturbances = Disturbances::default();
     let facts = suite.system.facts();

@@ -101,7 +101,7 @@ fn workload(kind: &WorkloadKind) -> WorkloadEntry {
         entry,
         functions: kind.functions,
         checks: kind.checks,
-        optional_checks: kind.optional_checks(),
+        optional_checks: kind.optional_checks,
         build: kind.build,
     }
 }
@@ -120,7 +120,7 @@ fn check(kind: &PropertyKind) -> CheckEntry {
     let evidence = match kind.needs {
         properties::PropertyInput::History => EvidenceSource::Model,
         properties::PropertyInput::HistoryAndFinalReads => EvidenceSource::FinalReads,
-        properties::PropertyInput::Trace => EvidenceSource::Trace(kind.events()),
+        properties::PropertyInput::Trace(events) => EvidenceSource::Trace(events),
     };
     let entry = RegistryEntry {
         name: kind.name,

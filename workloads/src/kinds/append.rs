@@ -55,6 +55,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
         "read-your-writes",
         "exactly-once",
     ],
+    optional_checks: &["converges", "read-after-write"],
     build,
 };
 

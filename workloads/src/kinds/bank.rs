@@ -39,6 +39,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions: |_| WORDS.to_vec(),
     model: "bank",
     checks: &["total-balance"],
+    optional_checks: &[],
     build,
 };
 

@@ -36,6 +36,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions: |_| vec!["increment", "read"],
     model: "counter",
     checks: &["linearizable"],
+    optional_checks: &["converges", "lost-commits", "read-after-write"],
     build,
 };
 

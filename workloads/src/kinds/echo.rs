@@ -25,6 +25,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions: |_| WORDS.to_vec(),
     model: "echo",
     checks: &["echoes"],
+    optional_checks: &[],
     build,
 };
 

@@ -47,6 +47,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     },
     model: "lease",
     checks: &["lease-expiry"],
+    optional_checks: &[],
     build,
 };
 

@@ -46,6 +46,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions: |params| vec!["acquire", "release", if is_fenced(params) { "fenced-write" } else { "write" }],
     model: "fenced-lock",
     checks: &["mutual-exclusion"],
+    optional_checks: &[],
     build,
 };
 

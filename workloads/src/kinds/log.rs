@@ -41,6 +41,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions: |params| [&WORDS[..2], &settings::weighted(params, &WORDS[2..])].concat(),
     model: "log",
     checks: &["log-order"],
+    optional_checks: &[],
     build,
 };
 

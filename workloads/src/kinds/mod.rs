@@ -44,22 +44,10 @@ pub struct WorkloadKind {
     pub model: &'static str,
     /// The checks of client histories, by name, that make sense for the workload.
     pub checks: &'static [&'static str],
+    /// The checks that also fit the workload, but are made only if the suite or the store asks for them.
+    pub optional_checks: &'static [&'static str],
     /// Builds the workload for a number of clients.
     pub build: WorkloadBuilder,
-}
-
-impl WorkloadKind {
-    /// Checks that also fit the workload, but are made only if the suite or the store asks for them.
-    pub fn optional_checks(&self) -> &'static [&'static str] {
-        // This is no field, because programs written for 0.1.0 may build the struct.
-        match self.name {
-            "register" | "set" | "append" => &["converges", "read-after-write"],
-            "counter" => &["converges", "lost-commits", "read-after-write"],
-            "transactions" => &["lost-commits"],
-            "queue" => &["linearizable"],
-            _ => &[],
-        }
-    }
 }
 
 /// All kinds, in the order of the reference pages.
@@ -90,10 +78,6 @@ fn call(function: &str, key: Key, argument: Value) -> Op {
 pub fn find(name: &str) -> Option<&'static WorkloadKind> {
     registry().iter().find(|kind| kind.name == name)
 }
-
-#[deprecated(note = "renamed to `WorkloadBuilder`")]
-#[doc(hidden)]
-pub type Build = WorkloadBuilder;
 
 #[cfg(test)]
 mod tests {

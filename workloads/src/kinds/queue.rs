@@ -31,6 +31,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions: |_| WORDS.to_vec(),
     model: "fifo-queue",
     checks: &["delivery"],
+    optional_checks: &["linearizable"],
     build,
 };
 

@@ -56,6 +56,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions,
     model: "register",
     checks: &["linearizable", "lost-commits", "stale-read", "monotonic-reads", "read-your-writes"],
+    optional_checks: &["converges", "read-after-write"],
     build,
 };
 

@@ -51,6 +51,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions: |_| WORDS.to_vec(),
     model: "transactions",
     checks: &["isolation"],
+    optional_checks: &["lost-commits"],
     build,
 };
 

@@ -24,6 +24,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     functions: |_| WORDS.to_vec(),
     model: "unique-ids",
     checks: &["unique-ids"],
+    optional_checks: &[],
     build,
 };
 

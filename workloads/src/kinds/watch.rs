@@ -34,6 +34,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     },
     model: "watch",
     checks: &["watch-order"],
+    optional_checks: &[],
     build,
 };
 

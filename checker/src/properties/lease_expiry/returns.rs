@@ -8,10 +8,10 @@ use std::collections::BTreeMap;
 
 use vocabulary::lease::{self, GRANT};
 
-use super::{Disturbances, LeaseCalls, answered_at, finds_it_gone, finds_the_key, seconds};
+use super::{LeaseCalls, answered_at, finds_it_gone, finds_the_key, seconds};
 use crate::history::{Key, Operation};
-use crate::properties::PackedRun;
 use crate::properties::by_key::{precedes, violated};
+use crate::properties::{Disturbances, PackedRun};
 use crate::verdict::Verdict;
 
 pub(super) struct Returns<'h> {
@@ -26,7 +26,7 @@ pub(super) struct Returns<'h> {
 }
 
 impl<'h> Returns<'h> {
-    pub(super) fn new(run: &PackedRun<'h>, disturbances: &'h Disturbances) -> Self {
+    pub(super) fn new(run: &PackedRun<'h>) -> Self {
         let mut grants: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for call in
             run.history.operations().filter(|call| call.op.name() == GRANT && call.acknowledged().is_some())
@@ -34,9 +34,9 @@ impl<'h> Returns<'h> {
             grants.entry(call.node).or_default().push(call);
         }
         Self {
-            disturbances,
+            disturbances: run.disturbances,
             grants,
-            has_stale_reads: disturbances.allows_stale_reads,
+            has_stale_reads: run.disturbances.allows_stale_reads,
             returned: None,
             proven: None,
         }

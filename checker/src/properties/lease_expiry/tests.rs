@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::history::{Event, EventBody, History, Op, Outcome, ProcessId, Recording};
-use crate::trace::PackedTrace;
+use crate::properties::Disturbances;
 
 const MS: u64 = 1_000_000;
 
@@ -53,8 +53,8 @@ fn judged_at(nodes: &[&str], calls: &[Call], params: &Params, disturbances: &Dis
     }
     events.sort_by_key(|event| event.time);
     let history = Recording::new(History { events }).unwrap();
-    let run = PackedRun { history: &history, final_reads_from: None, trace: &PackedTrace::default() };
-    judge_leases(&run, params, disturbances, &Budget { expired: &|| false, memory_bytes: 1 << 20 })
+    let run = PackedRun { disturbances, ..PackedRun::of_history(&history, None) };
+    judge_leases(&run, params, &Budget { expired: &|| false, memory_bytes: 1 << 20 })
 }
 
 fn violation_with(calls: &[Call], params: &Params, disturbances: &Disturbances) -> Option<String> {

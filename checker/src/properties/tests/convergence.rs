@@ -1,8 +1,6 @@
 //! `converges` on replicas that get 3 s to agree.
 
 use super::*;
-use crate::history::Recording;
-use crate::trace::PackedTrace;
 
 /// Judges calls on one key that are a second apart. A call is `node function argument -> answer`; `final` begins the final reads,
 /// and `wait` lets the time to agree pass.
@@ -34,9 +32,10 @@ fn on(calls: &str) -> Verdict {
             history.events.push(Event { time, process, node: Some(words[0].to_owned()), body });
         }
     }
-    let history = Recording::new(history).unwrap();
-    let trace = PackedTrace::default();
-    converges_within(&PackedRun { history: &history, final_reads_from, trace: &trace }, 3 * SECOND, &BUDGET)
+    let history = packed(history);
+    let run =
+        PackedRun { convergence_ns: Some(3 * SECOND), ..PackedRun::of_history(&history, final_reads_from) };
+    (find("converges").unwrap().judge)(&run, &Params::default(), &BUDGET)
 }
 
 #[test]

@@ -11,8 +11,9 @@ const CHECK: &str = "read-after-write";
 /// `lost-commits` on lines of which the last one is the final read.
 fn lost_commits(updates: &str, lines: &str) -> Verdict {
     let history = history(lines);
-    let run =
-        Run { history: &history, final_reads_from: Some(history.events.len() - 2), trace: &Trace::default() };
+    let final_reads_from = Some(history.events.len() - 2);
+    let history = packed(history);
+    let run = PackedRun::of_history(&history, final_reads_from);
     let params = Params([("updates".to_owned(), Param::Text(updates.to_owned()))].into());
     (find("lost-commits").unwrap().judge)(&run, &params, &BUDGET)
 }

@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 
 use checker::history::visible;
+use checker::properties;
 use checker::properties::names::READ_AFTER_WRITE;
-use checker::properties::{self, PropertyInput};
 use checker::verdict::{Verdict, counted};
 use rundir::audit::{Gap, ReadMethod};
 use rundir::{FaultSpan, Nanos};
@@ -88,7 +88,7 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 }
 
 fn is_of_history(check: &str) -> bool {
-    properties::find(check).is_some_and(|kind| kind.needs != PropertyInput::Trace)
+    properties::find(check).is_some_and(|kind| !kind.needs.is_trace())
 }
 
 fn steps(suite: &Suite) -> impl Iterator<Item = &FaultStep> {

@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::{Outcome, visible};
 use checker::params::Param;
+use checker::properties;
 use checker::properties::names::{CONVERGES, ISOLATION, LEASE_EXPIRY, LINEARIZABLE, LOG_ORDER};
-use checker::properties::{self, PropertyInput};
 use checker::verdict::Verdict;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
@@ -289,7 +289,7 @@ fn idle_history_checks(suite: &Suite, recorded: &RecordedRun, checks: &[Check]) 
         return None;
     }
     let is_of_history =
-        |check: &&Check| properties::find(&check.name).is_some_and(|kind| kind.needs != PropertyInput::Trace);
+        |check: &&Check| properties::find(&check.name).is_some_and(|kind| !kind.needs.is_trace());
     // One check that had something to judge is enough, so it makes the whole result `None`.
     let reasons: Vec<String> =
         checks.iter().filter(is_of_history).map(|check| why_idle(check, recorded)).collect::<Option<_>>()?;

@@ -4,7 +4,6 @@ use checker::history::padding::{self, Padded};
 use checker::history::{Key, Op, Outcome, ProcessId, Recorder, Recording, Reply, Value};
 use checker::params::Params;
 use checker::properties::{self, PackedRun};
-use checker::trace::PackedTrace;
 use checker::verdict::{Budget, Counterexample, Verdict};
 
 use super::{MissedUpdate, in_chinese, restate_in, with_client_names};
@@ -45,10 +44,9 @@ fn history(calls: &str) -> Recording {
 
 /// What a check finds, if the last `final_reads` calls are final reads.
 fn found(check: &str, history: &Recording, final_reads: usize) -> Counterexample {
-    let trace = PackedTrace::default();
-    let run = PackedRun { history, final_reads_from: Some(2 * (history.len() - final_reads)), trace: &trace };
+    let run = PackedRun::of_history(history, Some(2 * (history.len() - final_reads)));
     let budget = Budget { expired: &|| false, memory_bytes: 1 << 24 };
-    match (properties::find(check).unwrap().judge_packed)(&run, &Params::default(), &budget) {
+    match (properties::find(check).unwrap().judge)(&run, &Params::default(), &budget) {
         Verdict::Violated(found) => found,
         other => panic!("{other:?}"),
     }

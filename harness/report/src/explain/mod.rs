@@ -144,7 +144,7 @@ fn violated(property: &str, counterexample: &Counterexample, context: &ExplainCo
 
 fn holds(property: &str, coverage: &Coverage, context: &ExplainContext<'_>) -> Explanation {
     let sentence = format!("no violation found in {}", counted(coverage.examined, &coverage.unit));
-    let of_history = |kind: &properties::PropertyKind| kind.needs != properties::PropertyInput::Trace;
+    let of_history = |kind: &properties::PropertyKind| !kind.needs.is_trace();
     let mut examined = if properties::find(property).is_some_and(of_history) {
         operations::examined(context)
     } else {

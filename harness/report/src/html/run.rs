@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use checker::history::formats::Clock;
 use checker::history::{Operation, Outcome, Recording, visible};
 use checker::linearizability::FailedCas;
+use checker::properties;
 use checker::properties::names::LINEARIZABLE;
-use checker::properties::{self, PropertyInput};
 use checker::verdict::{Budget, Verdict};
 use judge::{Check, Expected, Judged, Judgement, ThresholdMeaning, traces_again};
 use nemesis::target::Effect;
@@ -204,7 +204,7 @@ fn with_crash_message(exit: &ExitRecord, timeline: &RunTimeline) -> String {
 /// Draws the chart of the history, and records in each of `findings` which tab shows it.
 fn chart(run: &RunData<'_>, context: &ExplainContext<'_>, findings: &mut [VerdictCard]) -> Chart {
     let of_trace = |card: &VerdictCard| {
-        properties::find(&card.explanation.property).is_some_and(|kind| kind.needs == PropertyInput::Trace)
+        properties::find(&card.explanation.property).is_some_and(|kind| kind.needs.is_trace())
     };
     let cores: Vec<&[Actor]> = findings
         .iter()
