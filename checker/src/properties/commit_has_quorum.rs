@@ -17,7 +17,7 @@ use vocabulary::event::{EventKind, EventKinds};
 use super::configurations::{TracedConfigurations, VoterSets};
 use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::{Commit, PackedTrace, TraceEvent, TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
@@ -32,6 +32,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         EventKind::Ack,
         EventKind::Commit,
     ]))),
+    shows: Harm::BrokenRule,
     judge,
 };
 

@@ -15,7 +15,7 @@ use vocabulary::event::{EventKind, EventKinds};
 use super::by_index::ByIndex;
 use super::input::LOG_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::logs::Row;
 use crate::trace::{Commit, PackedTrace, SnapshotState, TraceEventKind, TracedEntry, TracedNode};
@@ -27,6 +27,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [commit-monotonic]",
     settings: &[],
     needs: PropertyInput::Trace(LOG_EVENTS.and(EventKinds::of(&[EventKind::Commit, EventKind::Apply]))),
+    shows: Harm::DivergedState,
     judge,
 };
 

@@ -13,7 +13,7 @@ use vocabulary::event::EventKinds;
 
 use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::{ConfigState, SnapshotState, TraceEventKind};
 use crate::verdict::{Budget, Verdict};
@@ -24,6 +24,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [config-in-log]",
     settings: &[],
     needs: PropertyInput::Trace(CONFIGURATION_EVENTS.and(EventKinds::of(&[Append, Truncate]))),
+    shows: Harm::BrokenRule,
     judge,
 };
 

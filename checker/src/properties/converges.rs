@@ -13,7 +13,7 @@ use rustc_hash::FxHashSet;
 use vocabulary::WRITE_ONCE_PREFIX;
 
 use super::by_key::{Examined, answer, is_final, judge_keys, undecided};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Op, Operation, Recording, Value, visible};
 use crate::model::change;
 use crate::params::Params;
@@ -26,6 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [converges]",
     settings: &[],
     needs: PropertyInput::HistoryAndFinalReads,
+    shows: Harm::DivergedReplicas,
     judge,
 };
 

@@ -8,7 +8,7 @@ use std::cell::Cell;
 use rustc_hash::FxHashMap;
 
 use super::by_key::{answer, argument, is_final, is_set, judge_keys, precedes, undecided, violated};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Operation, Value};
 use crate::params::{Params, Setting, SettingType};
 use crate::verdict::{Budget, Verdict, counted};
@@ -24,6 +24,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         doc: "Whether an element may be delivered twice. Most brokers deliver at least once.",
     }],
     needs: PropertyInput::HistoryAndFinalReads,
+    shows: Harm::WrongAnswer,
     judge,
 };
 

@@ -13,7 +13,7 @@ use vocabulary::event::EventKind::{Ack, Boot, Commit, Fsync, Snapshot, Truncate}
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::{PackedTrace, SnapshotState, TraceEvent, TraceEventKind};
 use crate::verdict::{Budget, Verdict};
@@ -24,6 +24,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [durable-before-ack]",
     settings: &[],
     needs: PropertyInput::Trace(EventKinds::of(&[Boot, Ack, Commit, Fsync, Truncate, Snapshot])),
+    shows: Harm::BrokenRule,
     judge,
 };
 

@@ -3,7 +3,7 @@
 //! Reference: the workload `echo` of Maelstrom.
 
 use super::by_key::{answer, argument, judge_keys, violated};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
 
@@ -13,6 +13,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [echoes]",
     settings: &[],
     needs: PropertyInput::History,
+    shows: Harm::WrongAnswer,
     judge,
 };
 

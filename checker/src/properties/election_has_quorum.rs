@@ -15,7 +15,7 @@ use vocabulary::event::EventKinds;
 use super::configurations::VoterSets;
 use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
@@ -26,6 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [election-has-quorum]",
     settings: &[],
     needs: PropertyInput::Trace(CONFIGURATION_EVENTS.and(EventKinds::of(&[Role, Vote]))),
+    shows: Harm::BrokenRule,
     judge,
 };
 

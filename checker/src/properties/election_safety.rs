@@ -12,7 +12,7 @@ use vocabulary::event::EventKind::Role;
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -23,6 +23,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [election-safety]",
     settings: &[],
     needs: PropertyInput::Trace(EventKinds::of(&[Role])),
+    shows: Harm::BrokenRule,
     judge,
 };
 

@@ -13,7 +13,7 @@
 use rustc_hash::FxHashMap;
 
 use super::sessions::{SessionIndex, saw};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, Op, Operation, Value};
 use crate::linearizability::describe;
 use crate::model::change;
@@ -26,6 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [exactly-once]",
     settings: &[],
     needs: PropertyInput::History,
+    shows: Harm::DuplicateUpdate,
     judge,
 };
 

@@ -7,7 +7,7 @@
 mod lost;
 
 use super::by_key::undecided;
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::history::formats::Specification;
 use crate::linearizability::{self, FailedCas};
 use crate::params::{Param, Params, Setting, SettingType};
@@ -26,6 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         doc: "The isolation level that the store promises.",
     }],
     needs: PropertyInput::History,
+    shows: Harm::WrongAnswer,
     judge,
 };
 

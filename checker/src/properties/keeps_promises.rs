@@ -13,7 +13,7 @@ use rustc_hash::FxHashSet;
 use vocabulary::event::{EventKind, EventKinds};
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::{Boot, PackedTrace, TraceEvent, TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
@@ -30,6 +30,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         EventKind::Ack,
         EventKind::Truncate,
     ])),
+    shows: Harm::BrokenRule,
     judge,
 };
 

@@ -17,7 +17,7 @@ use vocabulary::event::{EventKind, EventKinds};
 use super::by_index::ByIndex;
 use super::input::LOG_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::logs::{PackedLog, PackedSlot, Row};
 use crate::trace::{PackedTrace, TraceEvent, TraceEventKind, TracedEntry, TracedNode, TracedRole};
@@ -29,6 +29,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [leader-completeness]",
     settings: &[],
     needs: PropertyInput::Trace(LOG_EVENTS.and(EventKinds::of(&[EventKind::Role, EventKind::Commit]))),
+    shows: Harm::LostEntry,
     judge,
 };
 

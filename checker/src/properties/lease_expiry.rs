@@ -26,7 +26,7 @@ use vocabulary::lease::{self, GRANT, Lease, RENEW};
 
 use self::returns::Returns;
 use super::by_key::{answer, is_set, precedes, violated};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, Operation, Reply, Value};
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::sort;
@@ -57,6 +57,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         },
     ],
     needs: PropertyInput::History,
+    shows: Harm::WrongAnswer,
     judge,
 };
 

@@ -15,7 +15,7 @@ use vocabulary::event::EventKind::{Read, Role};
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::trace::{TraceEvent, TraceEventKind, TracedNode, TracedReadMode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -31,6 +31,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         doc: "How far apart the two answers must be to count as a violation.",
     }],
     needs: PropertyInput::Trace(EventKinds::of(&[Role, Read])),
+    shows: Harm::BrokenRule,
     judge,
 };
 

@@ -9,7 +9,7 @@
 //! may take effect at any later time or never. Reference: Herlihy & Wing 1990.
 
 use super::lost_commits::{Durable, of_counters};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::history::formats::Specification;
 use crate::linearizability::{self, FailedCas};
 use crate::params::{Param, Params, Setting, SettingType};
@@ -26,6 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         doc: "Whether a CAS that found another value proves that the key did not hold the expected one.",
     }],
     needs: PropertyInput::History,
+    shows: Harm::WrongValue,
     judge,
 };
 

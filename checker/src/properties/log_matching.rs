@@ -14,7 +14,7 @@ use rustc_hash::FxHashMap;
 use super::by_index::ByIndex;
 use super::input::LOG_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::logs::{PackedLog, Row};
 use crate::trace::{PackedTrace, Span, TraceEventKind, TracedEntry};
@@ -26,6 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [log-matching]",
     settings: &[],
     needs: PropertyInput::Trace(LOG_EVENTS),
+    shows: Harm::BrokenRule,
     judge,
 };
 

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashMap;
 
 use super::by_key::{answer, is_set, precedes, undecided, violated};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Operation, Outcome, Value, visible};
 use crate::params::{Params, Setting, SettingType};
 use crate::verdict::{Budget, Cause, Coverage, Verdict};
@@ -39,6 +39,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         },
     ],
     needs: PropertyInput::HistoryAndFinalReads,
+    shows: Harm::WrongAnswer,
     judge,
 };
 

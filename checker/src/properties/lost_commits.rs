@@ -23,7 +23,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use vocabulary::WRITE_ONCE_PREFIX;
 
 use super::by_key::is_set;
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, Op, Recording, Value};
 use crate::linearizability::{self, Call, Contradiction, FailedCas, KeyResult, OPEN};
 use crate::model::Turn;
@@ -44,6 +44,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         doc: "With `acknowledged`, an update of unknown outcome may vanish although a read has shown it.",
     }],
     needs: PropertyInput::HistoryAndFinalReads,
+    shows: Harm::LostWrite,
     judge,
 };
 

@@ -20,6 +20,7 @@ mod election_safety;
 mod evidence;
 mod exactly_once;
 mod exercises;
+mod harm;
 mod input;
 mod isolation;
 mod keeps_promises;
@@ -55,6 +56,7 @@ mod tests;
 pub use anomalies::{Anomalies, StaleRead, count_anomalies, count_anomalies_with};
 pub(crate) use converges::judge_earlier_reads;
 pub use exercises::RecordedExercise;
+pub use harm::Harm;
 pub use input::{Disturbances, PackedRun, PropertyInput};
 pub use lease_expiry::{LeaseJudgement, LeaseViolation, judge_leases};
 
@@ -74,6 +76,8 @@ pub struct PropertyKind {
     pub example: &'static str,
     pub settings: &'static [Setting],
     pub needs: PropertyInput,
+    /// What a violation of it shows.
+    pub shows: Harm,
     /// Judges a run with these settings. The memory of the run does not count against the budget.
     pub judge: fn(&PackedRun<'_>, &Params, &Budget<'_>) -> Verdict,
 }

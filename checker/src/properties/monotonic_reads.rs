@@ -11,7 +11,7 @@
 use rustc_hash::FxHashMap;
 
 use super::sessions::{SessionIndex, saw};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, ProcessId, Value};
 use crate::linearizability::describe;
 use crate::params::Params;
@@ -23,6 +23,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [monotonic-reads]",
     settings: &[],
     needs: PropertyInput::History,
+    shows: Harm::StaleRead,
     judge,
 };
 

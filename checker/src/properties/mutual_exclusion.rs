@@ -17,7 +17,7 @@
 use rustc_hash::FxHashMap;
 
 use super::sessions::SessionIndex;
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Key, Operation, ProcessId, Reply, Value};
 use crate::linearizability::describe;
 use crate::model::{Turn, owner, token};
@@ -31,6 +31,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [mutual-exclusion]",
     settings: &[],
     needs: PropertyInput::History,
+    shows: Harm::WrongAnswer,
     judge,
 };
 

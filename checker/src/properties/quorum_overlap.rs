@@ -12,7 +12,7 @@
 use super::configurations::{TracedConfigurations, VoterSets, sort_nodes};
 use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::sort;
 use crate::trace::{ConfigState, PackedTrace, TraceEventKind, TracedNode};
@@ -24,6 +24,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [quorum-overlap]",
     settings: &[],
     needs: PropertyInput::Trace(CONFIGURATION_EVENTS),
+    shows: Harm::BrokenRule,
     judge,
 };
 

@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 
 use super::by_key::{Examined, count_in_keys, precedes, violated};
 use super::converges::{DataType, KeyCalls, Read, counter, elements, register};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Operation, Value};
 use crate::linearizability::describe;
 use crate::params::Params;
@@ -20,6 +20,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [read-after-write]",
     settings: &[],
     needs: PropertyInput::History,
+    shows: Harm::WrongValue,
     judge,
 };
 

@@ -13,7 +13,7 @@ use vocabulary::event::EventKind::{Boot, Role, Term};
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -24,6 +24,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [role-transitions]",
     settings: &[],
     needs: PropertyInput::Trace(EventKinds::of(&[Boot, Role, Term])),
+    shows: Harm::BrokenRule,
     judge,
 };
 

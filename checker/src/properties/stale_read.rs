@@ -12,7 +12,7 @@
 //! Probabilistically Bounded Staleness, VLDB 2012.
 
 use super::sessions::SessionIndex;
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::linearizability::describe;
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::verdict::{Budget, Coverage, Verdict};
@@ -28,6 +28,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         doc: "How long reads may still return a value after it was replaced.",
     }],
     needs: PropertyInput::History,
+    shows: Harm::StaleRead,
     judge,
 };
 

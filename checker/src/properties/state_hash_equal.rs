@@ -14,7 +14,7 @@ use vocabulary::event::EventKind::State;
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::TraceEventKind;
 use crate::verdict::{Budget, Verdict};
@@ -25,6 +25,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [state-hash-equal]",
     settings: &[],
     needs: PropertyInput::Trace(EventKinds::of(&[State])),
+    shows: Harm::DivergedState,
     judge,
 };
 

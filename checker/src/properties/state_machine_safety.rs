@@ -14,7 +14,7 @@ use vocabulary::event::EventKinds;
 
 use super::by_index::ByIndex;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::{PackedTrace, SnapshotState, TraceEventKind, TracedEntry, TracedNode};
 use crate::verdict::{Budget, Verdict};
@@ -25,6 +25,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [state-machine-safety]",
     settings: &[],
     needs: PropertyInput::Trace(EventKinds::of(&[Boot, Apply, Snapshot])),
+    shows: Harm::DivergedState,
     judge,
 };
 

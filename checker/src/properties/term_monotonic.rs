@@ -15,7 +15,7 @@ use vocabulary::event::EventKind::{Ack, Boot, Fsync, Role, Term, Vote};
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -26,6 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [term-monotonic]",
     settings: &[],
     needs: PropertyInput::Trace(EventKinds::of(&[Boot, Role, Term, Vote, Ack, Fsync])),
+    shows: Harm::BrokenRule,
     judge,
 };
 

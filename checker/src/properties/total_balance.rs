@@ -4,7 +4,7 @@
 //! stronger level keep the total. Reference: the workload `bank` of Jepsen.
 
 use super::by_key::{answer, items, judge_keys, undecided, violated};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::history::Value;
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
@@ -15,6 +15,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [total-balance]",
     settings: &[],
     needs: PropertyInput::History,
+    shows: Harm::WrongAnswer,
     judge,
 };
 

@@ -5,7 +5,7 @@
 use rustc_hash::FxHashMap;
 
 use super::by_key::{answer, judge_keys, violated};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
 
@@ -15,6 +15,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [unique-ids]",
     settings: &[],
     needs: PropertyInput::History,
+    shows: Harm::WrongAnswer,
     judge,
 };
 

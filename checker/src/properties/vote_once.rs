@@ -12,7 +12,7 @@ use vocabulary::event::EventKind::{Boot, Vote};
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode};
 use crate::verdict::{Budget, Verdict};
@@ -23,6 +23,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [vote-once]",
     settings: &[],
     needs: PropertyInput::Trace(EventKinds::of(&[Boot, Vote])),
+    shows: Harm::BrokenRule,
     judge,
 };
 

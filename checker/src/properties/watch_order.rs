@@ -11,7 +11,7 @@
 use std::collections::BTreeMap;
 
 use super::by_key::{Examined, answer, argument, items, judge_keys, undecided, violated};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PackedRun, PropertyInput, PropertyKind};
 use crate::history::{Operation, Value};
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
@@ -22,6 +22,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [watch-order]",
     settings: &[],
     needs: PropertyInput::History,
+    shows: Harm::WrongAnswer,
     judge,
 };
 

@@ -3,6 +3,7 @@
 use std::num::NonZeroU64;
 use std::path::PathBuf;
 
+use checker::properties::Harm;
 use serde::{Deserialize, Serialize};
 use suite::scenario::WorstCase;
 use suite::{Bilingual, Language, localized};
@@ -296,6 +297,12 @@ pub struct Violation {
     pub proof_zh: Option<String>,
     /// The page of the run that shows it.
     pub page: PathBuf,
+}
+
+impl Violation {
+    pub(crate) fn harm(&self) -> Harm {
+        judge::harm_of(&self.check)
+    }
 }
 
 impl Service {

@@ -6,8 +6,8 @@ use std::num::NonZeroU64;
 use std::path::Path;
 
 use checker::history::Recording;
-use checker::properties;
-use checker::properties::names::{COMMIT_ADVANCES, CONVERGES, ISOLATION, LOST_COMMITS, STALE_READ};
+use checker::properties::names::{CONVERGES, ISOLATION, LOST_COMMITS, STALE_READ};
+use checker::properties::{self, Harm};
 use checker::verdict::Verdict as CheckVerdict;
 use judge::{Check, Covered, Item, Judgement, NODES_STAY_UP, RECOVERS, Recovery, Required};
 use nemesis::target::Effect;
@@ -22,10 +22,6 @@ use crate::isolation::IsolationReport;
 use crate::nodes;
 use crate::service::{FaultTimes, ObservedOutage};
 use judge::NotTested;
-
-/// The checks that only relay a store's own complaints. A store may rightly complain about the very error
-/// that was injected.
-const COMPLAINTS: [&str; 2] = ["assertions", "never"];
 
 #[derive(Clone, Debug)]
 pub(crate) struct Observation {
@@ -147,8 +143,10 @@ impl Observation {
             labels,
             ..Self::empty(covered.map_err(|omission| late.unwrap_or(omission.reason)))
         };
-        let is_complaint =
-            |observed: &mut ObservedViolation| COMPLAINTS.contains(&observed.violation.check.as_str());
+        // A store may rightly complain about the very error that was injected.
+        let is_complaint = |observed: &mut ObservedViolation| {
+            matches!(observed.violation.harm(), Harm::LoggedError | Harm::FailedAssertion)
+        };
         let complaints = observation.violations.extract_if(.., is_complaint);
         observation.complaints = complaints.map(|observed| observed.violation).collect();
         if let Some(window) = window {
@@ -235,7 +233,7 @@ fn violation(
     page: &Path,
 ) -> Option<ObservedViolation> {
     let CheckVerdict::Violated(found) = &check.verdict else { return None };
-    if [RECOVERS, NODES_STAY_UP, COMMIT_ADVANCES].contains(&check.name.as_str()) {
+    if matches!(check.harm(), Harm::ClusterDown | Harm::NodeDown | Harm::StuckNode) {
         return None;
     }
     let complete = judge::first_violation(std::slice::from_ref(check));

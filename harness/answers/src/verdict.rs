@@ -3,9 +3,8 @@
 //! Invariant: `unsafe` needs a counterexample of a check that the control run does not explain, and never depends on a time limit.
 //! The limit for a stall is the same for every store, so a longer outage never has the better verdict.
 
-use checker::properties::names::{
-    LINEARIZABLE, LOST_COMMITS, MONOTONIC_READS, READ_AFTER_WRITE, READ_YOUR_WRITES, STALE_READ,
-};
+use checker::properties::Harm;
+use checker::properties::names::{LINEARIZABLE, READ_YOUR_WRITES, STALE_READ};
 use suite::scenario::{FaultModel, Majority, STILL_DOWN, Situation};
 use suite::{Bilingual, localized};
 
@@ -23,12 +22,6 @@ const STALENESS_FACTOR: u64 = 3;
 const STALENESS_PERCENT_OF_FAILOVER: u64 = 45;
 /// Scenarios wait eight failover times for a majority. An outage of half that time confirms that the wait was in vain.
 const FAILOVERS_OF_WAIT_MIN: u64 = 4;
-
-/// The checks that a single stale read may violate.
-const STALENESS_CHECKS: [&str; 5] =
-    [STALE_READ, READ_YOUR_WRITES, MONOTONIC_READS, LINEARIZABLE, READ_AFTER_WRITE];
-/// The checks that a stale read violates, but other wrong answers violate too.
-const BROAD_CHECKS: [&str; 2] = [LINEARIZABLE, READ_AFTER_WRITE];
 
 /// What an observation is compared with.
 #[derive(Clone, Copy)]
@@ -175,7 +168,7 @@ fn attribute_violations(answer: &mut Answer, seen: &Observation, yardstick: Yard
             answer.without_fault.push(early.violation.clone());
         }
     }
-    let is_staleness = |violation: &Violation| STALENESS_CHECKS.contains(&violation.check.as_str());
+    let is_staleness = |violation: &Violation| violation.harm().may_be_stale_read();
     let is_usually_stale =
         answer.without_fault.iter().any(is_staleness) || seen.stale_before_fault_ms.is_some();
     let is_staler = is_staler_than_usual(seen, yardstick);
@@ -207,13 +200,18 @@ fn attribute_violations(answer: &mut Answer, seen: &Observation, yardstick: Yard
     answer.without_fault.sort_by_key(rank);
 }
 
-/// The sort key of a violation. A lost write comes first, because it tells an operator most, and "not
-/// linearizable" tells least.
-fn rank(violation: &Violation) -> usize {
-    if violation.check == LOST_COMMITS {
-        return 0;
+/// The sort key of a violation. A lost write comes first, because it tells an operator most, and an unexplained value tells least.
+/// Among the checks of one harm, the better-known ones come first.
+fn rank(violation: &Violation) -> (u8, u8) {
+    match (violation.harm(), violation.check.as_str()) {
+        (Harm::LostWrite, _) => (0, 0),
+        (Harm::StaleRead, STALE_READ) => (2, 0),
+        (Harm::StaleRead, READ_YOUR_WRITES) => (2, 1),
+        (Harm::StaleRead, _) => (2, 2),
+        (Harm::WrongValue, LINEARIZABLE) => (3, 0),
+        (Harm::WrongValue, _) => (3, 1),
+        _ => (1, 0),
     }
-    STALENESS_CHECKS.iter().position(|check| *check == violation.check).map_or(1, |position| position + 2)
 }
 
 fn is_staler_than_usual(seen: &Observation, yardstick: Yardstick<'_>) -> bool {
@@ -224,21 +222,15 @@ fn is_staler_than_usual(seen: &Observation, yardstick: Yardstick<'_>) -> bool {
 }
 
 fn data(answer: &Answer, seen: &Observation) -> Option<Data> {
-    let of_violation = |violation: &Violation| match violation.check.as_str() {
-        LOST_COMMITS => Data::Lost,
-        // Without a stale read, this check has found something else.
-        check if BROAD_CHECKS.contains(&check) && !shows_stale_read(answer) => Data::Wrong,
-        check if STALENESS_CHECKS.contains(&check) => Data::Stale,
+    let harms = || answer.violations.iter().chain(&answer.without_fault).map(Violation::harm);
+    let of_harm = |harm| match harm {
+        Harm::LostWrite => Data::Lost,
+        Harm::StaleRead => Data::Stale,
+        // Without a stale read, such a check has found something else.
+        Harm::WrongValue if harms().any(|other| other == Harm::StaleRead) => Data::Stale,
         _ => Data::Wrong,
     };
-    let worst = answer.violations.iter().chain(&answer.without_fault).map(of_violation).max();
-    worst.or(seen.covered.is_ok().then_some(Data::Kept))
-}
-
-fn shows_stale_read(answer: &Answer) -> bool {
-    let mut checks =
-        answer.violations.iter().chain(&answer.without_fault).map(|violation| violation.check.as_str());
-    checks.any(|check| !BROAD_CHECKS.contains(&check) && STALENESS_CHECKS.contains(&check))
+    harms().map(of_harm).max().or(seen.covered.is_ok().then_some(Data::Kept))
 }
 
 fn service(seen: &Observation, yardstick: Yardstick<'_>) -> Service {

@@ -260,7 +260,7 @@ fn why_unmatchable(id: &str) -> Option<&'static str> {
         Some("an id has only ASCII letters, digits, `-` and `+`. Copy it from the output of `hunt`")
     } else if !has_events && [WRONG_VALUE, RECOVERS, NEVER_FORMS, NODE_STAYS_DOWN].contains(&id) {
         Some("it names no event. Add one, such as `+kill`, or `+no-fault`")
-    } else if id.split('+').next().is_some_and(super::cause::is_value_check) {
+    } else if id.split('+').next().is_some_and(|check| judge::harm_of(check).is_of_values()) {
         Some("all checks of values have the id `wrong-value`, as in `wrong-value+kill`")
     } else if [judge::NODES_STAY_UP, "never", "assertions"].contains(&id) {
         Some("these findings have the id of their message. Copy it from the output of `hunt`")

@@ -2,14 +2,15 @@
 //!
 //! Invariant: only the files of the run count. A fault that was skipped, had no effect, or came after the violation does not count.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::params::Param;
-use checker::properties::names;
+use checker::properties::Harm;
 use checker::verdict::{Counterexample, Verdict};
 use episodes::subject::{FaultSource, Subject};
 use judge::store_message::StoreMessage;
-use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS, ReplicaDamage};
+use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS, ReplicaDamage, harm_of};
 use nemesis::target::Target;
 use nemesis::traits::{self, FaultClass};
 use rundir::audit::AuditRecord;
@@ -24,20 +25,7 @@ use suite::{FaultUse, Language};
 use super::severity::Severity;
 use crate::text::faults::FaultsBefore;
 
-/// One lost write or old value fails any of these, so they have one symptom.
-const VALUE_CHECKS: [&str; 9] = [
-    judge::AUDIT,
-    names::LINEARIZABLE,
-    names::READ_AFTER_WRITE,
-    names::LOST_COMMITS,
-    names::STALE_READ,
-    names::MONOTONIC_READS,
-    names::READ_YOUR_WRITES,
-    names::EXACTLY_ONCE,
-    names::CONVERGES,
-];
-/// The checks of values that a stale read violates, although nothing is lost.
-const STALE_CHECKS: [&str; 3] = [names::STALE_READ, names::MONOTONIC_READS, names::READ_YOUR_WRITES];
+/// The one symptom of all checks of values, because one lost write or old value fails any of them.
 pub(super) const WRONG_VALUE: &str = "wrong-value";
 /// The symptom of a cluster that does not come up after a fault in its first start.
 pub(super) const NEVER_FORMS: &str = "never-forms";
@@ -46,13 +34,9 @@ pub(super) const NODE_STAYS_DOWN: &str = "node-stays-down";
 /// The most failures with different messages that are taken from one run.
 const MESSAGES_MAX: usize = 8;
 
-pub(super) fn is_value_check(name: &str) -> bool {
-    VALUE_CHECKS.contains(&name)
-}
-
 /// The name under which the violations of a check are grouped.
 pub(super) fn symptom_of(check: &str) -> &str {
-    if is_value_check(check) { WRONG_VALUE } else { check }
+    if harm_of(check).is_of_values() { WRONG_VALUE } else { check }
 }
 
 /// Whether the worst of these violations is an outage without a crash, which more waiting has ended or might have ended.
@@ -61,15 +45,6 @@ pub(super) fn rests_on_unconfirmed_outage(violated: &[&Check], record: &RunRecor
         && violated.iter().all(|check| check.name != NODES_STAY_UP)
         && !judge::is_outage_confirmed(record)
 }
-
-/// Whether a stale read is enough to violate this check.
-pub(super) fn is_read_check(name: &str) -> bool {
-    name == names::LINEARIZABLE || name == names::READ_AFTER_WRITE || STALE_CHECKS.contains(&name)
-}
-
-/// The checks that prove lasting damage, which no stale read explains. The worst comes first.
-pub(super) const DAMAGE_CHECKS: [(&str, Anomaly); 2] =
-    [(names::LOST_COMMITS, Anomaly::LostWrite), (judge::AUDIT, Anomaly::WrongReplica)];
 
 /// The kind of a wrong value. A lost write causes stale reads too, so it comes later in the order and wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -80,6 +55,17 @@ pub enum Anomaly {
     /// The audit has found a replica that lacks a key, or differs from the others.
     WrongReplica,
     LostWrite,
+}
+
+impl Anomaly {
+    /// The lasting damage that a harm proves, if no stale read can explain it.
+    pub(super) fn lasting(harm: Harm) -> Option<Self> {
+        match harm {
+            Harm::LostWrite => Some(Self::LostWrite),
+            Harm::WrongReplica => Some(Self::WrongReplica),
+            _ => None,
+        }
+    }
 }
 
 /// What the faults before a violation did to the cluster, if a majority of its nodes kept running.
@@ -187,7 +173,7 @@ pub fn of_run(judgement: &Judgement) -> Vec<Cause> {
 pub(super) fn violated_checks(judged: &Judged) -> Vec<&Check> {
     let mut violated: Vec<&Check> = judged.checks.iter().filter(|check| check.is_unexpected()).collect();
     violated.sort_by_key(|check| {
-        let severity = Severity::of(check, &judged.directory);
+        let severity = Severity::of(check.harm());
         (check.name == RECOVERS && severity == Severity::NodeDown, check.name == judge::AUDIT, severity)
     });
     violated
@@ -227,7 +213,7 @@ impl FailedRun<'_> {
         for cause in causes.iter_mut().filter(|cause| cause.symptom == WRONG_VALUE) {
             if let Some(loss) = loss.as_ref().filter(|loss| loss.needs == cause.needs) {
                 cause.anomaly = loss.anomaly;
-            } else if violated.iter().any(|check| STALE_CHECKS.contains(&check.name.as_str())) {
+            } else if violated.iter().any(|check| check.harm() == Harm::StaleRead) {
                 cause.anomaly = Some(Anomaly::StaleRead);
             }
         }
@@ -241,15 +227,14 @@ impl FailedRun<'_> {
     }
 
     fn loss(&self, violated: &[&Check], after_seconds: f64) -> Option<Cause> {
-        let named = |name: &str| violated.iter().find(|check| check.name == name);
-        let (check, anomaly) =
-            DAMAGE_CHECKS.iter().find_map(|(name, anomaly)| Some((named(name)?, *anomaly)))?;
+        let lasting = violated.iter().filter_map(|check| Some((*check, Anomaly::lasting(check.harm())?)));
+        let (check, anomaly) = lasting.min_by_key(|(_, anomaly)| Reverse(*anomaly))?;
         let cause = self.causes_of_worst(&[check], after_seconds)?.pop()?;
         Some(Cause { anomaly: Some(anomaly), ..cause })
     }
 
     fn causes_of_worst(&self, violated: &[&Check], after_seconds: f64) -> Option<Vec<Cause>> {
-        let severity = Severity::of(violated.first()?, &self.judged.directory);
+        let severity = Severity::of(violated.first()?.harm());
         // A node that has crashed says more about an outage than the outage does.
         let exit =
             violated.iter().find(|check| check.name == NODES_STAY_UP && severity != Severity::WrongAnswer);
@@ -276,7 +261,7 @@ impl FailedRun<'_> {
         let fault_classes = before.phrases(Language::En);
         // A distinctive symptom identifies its bug without the faults that led to it.
         let (symptom, is_distinctive) = match check.name.as_str() {
-            name if is_value_check(name) => (WRONG_VALUE, false),
+            _ if check.harm().is_of_values() => (WRONG_VALUE, false),
             RECOVERS if self.record.unformed.is_some() => (NEVER_FORMS, false),
             RECOVERS if self.record.has_recovered() => (NODE_STAYS_DOWN, false),
             name => (name, severity == Severity::BrokenRule),

@@ -1,14 +1,11 @@
 //! The occurrences of findings in one run.
 
 use checker::verdict::Verdict;
-use judge::{Check, Required};
+use judge::{Check, Required, harm_of};
 use nemesis::traits::FaultClass;
 use util::files::shown;
 
-use super::cause::{
-    Anomaly, Cause, DAMAGE_CHECKS, FailedRun, is_read_check, rests_on_unconfirmed_outage, symptom_of,
-    violated_checks,
-};
+use super::cause::{Anomaly, Cause, FailedRun, rests_on_unconfirmed_outage, symptom_of, violated_checks};
 use super::finding::Finding;
 use super::severity::Severity;
 use super::true_speed::{TrueSpeed, is_refusal_of_own_files};
@@ -29,10 +26,7 @@ impl FailedRun<'_> {
         };
         let (mut rest, mut all) = (violated_checks(self.judged), Vec::new());
         while let Some(&worst) = rest.first() {
-            let is_down = matches!(
-                Severity::of(worst, &self.judged.directory),
-                Severity::ClusterDown | Severity::NodeDown
-            );
+            let is_down = matches!(Severity::of(worst.harm()), Severity::ClusterDown | Severity::NodeDown);
             let belongs = |check: &mut &Check| {
                 is_down
                     || symptom_of(&check.name) == symptom_of(&worst.name)
@@ -106,8 +100,8 @@ impl Finding {
 
     /// Makes a lost write independent of the wrong reads in its run, which may have another cause. Its suite then checks only the loss.
     fn leave_out_reads(&mut self) {
-        if self.violated.iter().any(|(check, _)| DAMAGE_CHECKS.iter().any(|(name, _)| name == check)) {
-            self.violated.retain(|(check, _)| !is_read_check(check));
+        if self.violated.iter().any(|(check, _)| Anomaly::lasting(harm_of(check)).is_some()) {
+            self.violated.retain(|(check, _)| !harm_of(check).may_be_stale_read());
         }
     }
 }

@@ -3,10 +3,10 @@
 //! Invariant: merging is a judgement, so it hides nothing. Each merged finding keeps its id, its run and its suite. Each needs a line
 //! of its own in `accepted.txt`, and all their suites must pass for the bug to be fixed.
 
-use judge::ReplicaDamage;
+use judge::{ReplicaDamage, harm_of};
 use nemesis::traits::FaultClass;
 
-use super::cause::{Anomaly, Cause, Trigger, is_read_check};
+use super::cause::{Anomaly, Cause, Trigger};
 use super::finding::Finding;
 use super::severity::Severity;
 
@@ -72,7 +72,7 @@ fn needs_same_crash_point(one: &Cause, other: &Cause) -> bool {
 fn may_be_stale_read(finding: &Finding, stale: &Cause) -> bool {
     stale.is_stale_without_faults()
         && finding.cause.as_ref().is_some_and(|cause| cause.anomaly.is_none())
-        && matches!(&finding.violated[..], [(check, _)] if is_read_check(check))
+        && matches!(&finding.violated[..], [(check, _)] if harm_of(check).may_be_stale_read())
 }
 
 /// Whether the run of a finding also broke this internal rule, which needs a fault of the same class.

@@ -2,14 +2,8 @@
 //!
 //! Invariant: the severity decides which check names a finding, so a change here can change the ids in users' files.
 
-use std::collections::BTreeSet;
-use std::path::Path;
-use std::sync::LazyLock;
-
-use judge::{Check, NODES_STAY_UP, RECOVERS};
-use rundir::layout::RunDir;
+use checker::properties::Harm;
 use serde::{Deserialize, Serialize};
-use suite::{EvidenceSource, Vocabulary};
 
 /// The worst comes first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -24,15 +18,25 @@ pub enum Severity {
 }
 
 impl Severity {
-    /// The severity of a violated check of the run in this directory.
-    pub fn of(check: &Check, run: &Path) -> Self {
-        match check.name.as_str() {
-            RECOVERS if has_cluster_recovered(run) => Severity::NodeDown,
-            RECOVERS => Severity::ClusterDown,
-            NODES_STAY_UP if has_majority_crashed(run) => Severity::ClusterDown,
-            NODES_STAY_UP => Severity::NodeDown,
-            name if judges_internal_events(name) => Severity::BrokenRule,
-            _ => Severity::WrongAnswer,
+    pub fn of(harm: Harm) -> Self {
+        match harm {
+            Harm::LostWrite
+            | Harm::WrongReplica
+            | Harm::DivergedReplicas
+            | Harm::DuplicateUpdate
+            | Harm::StaleRead
+            | Harm::WrongValue
+            | Harm::WrongAnswer
+            | Harm::NoProgress
+            | Harm::UnmetExpectation => Severity::WrongAnswer,
+            Harm::ClusterDown => Severity::ClusterDown,
+            Harm::NodeDown => Severity::NodeDown,
+            Harm::LostEntry
+            | Harm::DivergedState
+            | Harm::StuckNode
+            | Harm::LoggedError
+            | Harm::FailedAssertion
+            | Harm::BrokenRule => Severity::BrokenRule,
         }
     }
 
@@ -46,68 +50,22 @@ impl Severity {
     }
 }
 
-fn has_cluster_recovered(run: &Path) -> bool {
-    RunDir::open(run).and_then(|dir| dir.record()).is_ok_and(|record| record.has_recovered())
-}
-
-/// False if the files of the run cannot be read.
-fn has_majority_crashed(run: &Path) -> bool {
-    let Ok(dir) = RunDir::open(run) else { return false };
-    let (Ok(plan), Ok(record)) = (dir.plan(), dir.record()) else { return false };
-    let crashed: BTreeSet<&String> = record.unexpected_exits.iter().map(|exit| &exit.node).collect();
-    2 * crashed.len() > usize::from(plan.suite.system.nodes)
-}
-
-/// Whether a check looks at traces, logs or the status of the nodes, and not at what clients saw.
-fn judges_internal_events(check: &str) -> bool {
-    static VOCABULARY: LazyLock<Vocabulary> = LazyLock::new(suite::vocabulary);
-    let evidence = VOCABULARY.check(check).map(|entry| &entry.evidence);
-    matches!(evidence, Some(EvidenceSource::Trace(_) | EvidenceSource::Reports(_)))
-}
-
 #[cfg(test)]
 mod tests {
-    use rundir::plan::Plan;
-    use rundir::{ExitRecord, RunRecord};
+    use judge::harm_of;
+    use suite::EvidenceSource;
 
     use super::*;
 
-    /// The severity of a check in a run of three nodes, of which these have crashed.
-    fn severity(check: &str, crashed: &[&str]) -> Severity {
-        let text = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register }\nduration: 1s\n";
-        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
-        let check = Check { name: check.to_owned(), ..judge::check_of_exit(&suite) };
-        let exit = |node: &&str| ExitRecord {
-            is_by_signal: None,
-            node: (*node).to_owned(),
-            at: 1,
-            status: String::new(),
-            last: String::new(),
-            words: None,
-            is_failed_start: false,
-        };
-        let record = RunRecord { unexpected_exits: crashed.iter().map(exit).collect(), ..RunRecord::empty() };
-        let out = tempfile::tempdir().unwrap();
-        let dir = RunDir::create(out.path(), "s", 1).unwrap();
-        dir.write_plan(&Plan::draw(suite, "", &[], 1).unwrap()).unwrap();
-        dir.write_record(&record).unwrap();
-        Severity::of(&check, dir.path())
-    }
-
-    #[test]
-    fn the_cluster_is_down_once_a_majority_has_crashed() {
-        assert_eq!(severity(NODES_STAY_UP, &["n1", "n1"]), Severity::NodeDown);
-        assert_eq!(severity(NODES_STAY_UP, &["n1", "n3"]), Severity::ClusterDown);
-        assert_eq!(severity(RECOVERS, &[]), Severity::ClusterDown);
-    }
-
     #[test]
     fn only_checks_of_internal_events_are_broken_rules() {
-        for check in ["election-safety", "commit-advances", "never"] {
-            assert_eq!(severity(check, &[]), Severity::BrokenRule, "{check}");
+        for check in suite::vocabulary().checks {
+            let is_internal = matches!(check.evidence, EvidenceSource::Trace(_) | EvidenceSource::Reports(_));
+            let severity = if is_internal { Severity::BrokenRule } else { Severity::WrongAnswer };
+            assert_eq!(Severity::of(harm_of(check.entry.name)), severity, "{}", check.entry.name);
         }
-        for check in ["linearizable", "live", judge::COMMAND] {
-            assert_eq!(severity(check, &[]), Severity::WrongAnswer, "{check}");
+        for check in ["live", "stalls", judge::AUDIT, judge::COMMAND] {
+            assert_eq!(Severity::of(harm_of(check)), Severity::WrongAnswer, "{check}");
         }
     }
 }

@@ -16,7 +16,6 @@ use shrink::replay::Recorded;
 use suite::Suite;
 use util::exit::Failure;
 
-use super::cause::is_value_check;
 use super::finding::Finding;
 
 /// The check at 1x ends at the first violation, or after this many runs.
@@ -183,9 +182,10 @@ impl<'a, 'w> SpeedCheck<'a, 'w> {
                 .flat_map(|run| &run.checks)
                 .any(|check| check.name == name && check.expected != Expected::Holds)
         };
+        let is_of_values = |name: &str| judge::harm_of(name).is_of_values();
         // A lost write may show as a stale read this time.
         let is_alike = |name: &str| {
-            name == self.check || (is_value_check(name) && is_value_check(self.check) && !is_tolerated(name))
+            name == self.check || (is_of_values(name) && is_of_values(self.check) && !is_tolerated(name))
         };
         Rate::requiring(is_alike, required, runs)
     }

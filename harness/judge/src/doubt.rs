@@ -1,13 +1,8 @@
 //! The runs in which raftcheck itself may have made a node fail. They have no verdict.
 
-use checker::properties::names::COMMIT_ADVANCES;
 use rundir::RunRecord;
 
 use crate::Check;
-
-/// The checks that a node violates if it stops serving, or exits, to protect a disk that is nearly full or after EINTR.
-pub(crate) const OF_SERVICE: [&str; 6] =
-    [crate::RECOVERS, crate::NODES_STAY_UP, COMMIT_ADVANCES, "never", "live", "audit"];
 
 /// Why this run says nothing about the store, if so: its disk was too small, or a call on a file was interrupted.
 pub(crate) fn of_run(record: &RunRecord, checks: &[Check]) -> Option<String> {
@@ -30,7 +25,7 @@ pub(crate) fn possible_interruption(record: &RunRecord, checks: &[Check]) -> Opt
 
 fn has_only_lost_service(checks: &[Check]) -> bool {
     let mut violated = checks.iter().filter(|check| check.is_violated()).peekable();
-    violated.peek().is_some() && violated.all(|check| OF_SERVICE.contains(&check.name.as_str()))
+    violated.peek().is_some() && violated.all(|check| check.harm().may_be_loss_of_service())
 }
 
 #[cfg(test)]

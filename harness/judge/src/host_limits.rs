@@ -3,12 +3,13 @@
 //! Invariant: such a limit explains a crash or a loss of service, but never a wrong answer.
 
 use checker::history::Outcome;
+use checker::properties::Harm;
 use checker::verdict::{Cause, Verdict};
 use events::reported::Reported;
 use rundir::layout::RunDir;
 use rundir::{log_tail, mentions_space};
 
-use crate::{COMMAND, Check, RECOVERS, RecordedRun, doubt, reported, undecided};
+use crate::{Check, RECOVERS, RecordedRun, reported, undecided};
 
 /// Why the run has no verdict, if the host explains all that went wrong. If it explains only some violations, these become
 /// inconclusive.
@@ -33,10 +34,11 @@ pub(crate) fn excuse(dir: &RunDir, recorded: &RecordedRun, checks: &mut [Check])
 /// Whether the check is violated in a way that a limit of the host could explain.
 fn is_explicable(check: &Check) -> bool {
     let Verdict::Violated(violation) = &check.verdict else { return false };
-    match check.name.as_str() {
-        "assertions" => violation.evidence.iter().all(|failed| mentions_space(&failed.what)),
+    match check.harm() {
+        Harm::FailedAssertion => violation.evidence.iter().all(|failed| mentions_space(&failed.what)),
         // The claims of a suite and the user's own test fail too if the store stops serving.
-        name => doubt::OF_SERVICE.contains(&name) || check.is_claim() || name == COMMAND,
+        Harm::UnmetExpectation => true,
+        harm => harm.may_be_loss_of_service(),
     }
 }
 

@@ -1,8 +1,9 @@
 //! The result of one run: what `verdict.json` holds and every reporter shows.
 
 use std::io;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
+use checker::properties::Harm;
 use checker::verdict::{Coverage, Verdict};
 use rundir::layout::RunDir;
 use rundir::{CallCounts, StepRecord};
@@ -10,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use util::exit::{Exit, Failure};
 
 use super::exercised::Exercised;
+use super::harm;
 
 const FILE: &str = "verdict.json";
 
@@ -78,6 +80,16 @@ impl Judged {
         serde_json::from_slice(bytes)
     }
 
+    /// Gives the violations in a verdict of an older release the harms that the files of its run show, if those can be read.
+    pub fn add_missing_harms(&mut self, run: &Path) {
+        if self.checks.iter().any(|check| check.is_violated() && check.harm.is_none())
+            && let Ok(dir) = RunDir::open(run)
+            && let Ok(plan) = dir.plan()
+        {
+            harm::assign(&mut self.checks, &plan.suite, dir.record().ok().as_ref());
+        }
+    }
+
     /// The bare command of [`Self::reproduce`].
     pub fn command(&self) -> &str {
         self.reproduce.strip_prefix(rundir::layout::REPRODUCE_WITH).unwrap_or(&self.reproduce)
@@ -121,6 +133,9 @@ pub struct Check {
     /// Milliseconds that the judgement took.
     pub took_ms: u64,
     pub verdict: Verdict,
+    /// What its violation shows in this run. The results of older releases do not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) harm: Option<Harm>,
     /// What was measured for a claim that holds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub figure: Option<Figure>,
@@ -141,7 +156,12 @@ pub enum Figure {
 impl Check {
     /// A check that took no time worth mentioning.
     pub fn new(name: &str, expected: Expected, verdict: Verdict) -> Self {
-        Self { name: name.to_owned(), expected, took_ms: 0, verdict, figure: None }
+        Self { name: name.to_owned(), expected, took_ms: 0, verdict, harm: None, figure: None }
+    }
+
+    /// What a violation of it shows: the harm that the judge has stored, or else the one that the check declares.
+    pub fn harm(&self) -> Harm {
+        self.harm.unwrap_or_else(|| harm::harm_of(&self.name))
     }
 
     pub fn is_violated(&self) -> bool {

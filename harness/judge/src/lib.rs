@@ -11,7 +11,8 @@
 //!    examined, and an [`Omission`] for each thing that was left out. A run that tested too little is
 //!    vacuous, because its checks would hold on a broken store too.
 //! 4. `implied` marks the violations that follow from an expected violation, because several checks often
-//!    see the same wrong answer. `measures` compares the run with the suite's thresholds.
+//!    see the same wrong answer. `harm` says what each violation shows, and `measures` compares the run with
+//!    the suite's thresholds.
 //! 5. `expectation` turns all this into an exit code and a headline. An unexpected violation outranks
 //!    everything else, even a failure of the harness.
 //!
@@ -37,6 +38,7 @@ mod exercised;
 mod expectation;
 mod freezes;
 mod guests;
+mod harm;
 mod host_limits;
 mod impact;
 mod implied;
@@ -72,6 +74,7 @@ pub use exercised::{
 use exercised::{unchecked, vacuity};
 use expectation::{Interrupted, RunContext};
 pub use freezes::describe_freeze;
+pub use harm::harm_of;
 pub use judged::{Check, Expected, FaultCounts, Figure, Judged, JudgedThreshold, ThresholdMeaning};
 pub use leaks::{Leak, LeakCheck, Resource, may_show_leaks};
 pub use limits::{JudgeLimits, MemoryCeiling};
@@ -214,6 +217,7 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
         .or_else(|| unchecked::vacuity(plan, dir, recorded, &checks, &exercised));
     remarks.extend(remarks_on_limits(plan, &checks, recorded));
     implied::mark(&mut checks, suite);
+    harm::assign(&mut checks, suite, recorded.record.as_ref());
 
     let mut thresholds = measures::thresholds(suite, recorded);
     // A fix may have removed the aim of a kept suite. Such a run fails no gate, and is no evidence of the fix

@@ -200,6 +200,7 @@ impl StoredRun {
     /// `dir`.
     fn read(dir: &Path) -> io::Result<Self> {
         let mut judged = Judged::from_json(&fs::read(dir.join("verdict.json"))?)?;
+        judged.add_missing_harms(dir);
         let is_old_episode =
             judged.suite == "hunt" && rundir::older_releases::lacks_folder(&judged.reproduce);
         let has_command = !is_old_episode && judged.reproduce != layout::reproduce(&judged.directory);

@@ -72,7 +72,7 @@ pub(super) fn part_of_answers(folder: &Path, runs: &[StoredRun]) -> Part {
 fn findings(folder: &Path, runs: &[&StoredRun]) -> Vec<Finding> {
     let mut findings: BTreeMap<(Severity, String), Finding> = BTreeMap::new();
     for run in runs {
-        let severity = |check: &Check| Severity::of(check, &run.directory);
+        let severity = |check: &Check| Severity::of(check.harm());
         let worst = run
             .judged
             .checks

@@ -3,37 +3,11 @@
 //! Several checks see one anomaly, and it is a matter of luck which of them fire in a run. Invariant: a milder anomaly never
 //! explains a worse one, and a loss under a fault never explains a violation without a fault.
 
-use checker::properties::names;
+use checker::properties::{Harm, names};
+use judge::harm_of;
 
 use super::Column;
 use crate::{Answer, Data, Numbers, Violation};
-
-/// One stale read may violate any of these checks.
-const STALE_READS: &[&str] = &[
-    names::STALE_READ,
-    names::READ_YOUR_WRITES,
-    names::MONOTONIC_READS,
-    names::LINEARIZABLE,
-    names::READ_AFTER_WRITE,
-];
-/// Replicas with different data may violate any of these.
-const DIVERGED_REPLICAS: &[&str] = &[
-    names::CONVERGES,
-    judge::AUDIT,
-    names::STATE_HASH_EQUAL,
-    names::STATE_MACHINE_SAFETY,
-    names::COMMIT_MONOTONIC,
-];
-/// A committed entry that is gone may violate any of these.
-const LOST_ENTRIES: &[&str] = &[names::LOST_COMMITS, names::LEADER_COMPLETENESS];
-
-/// If a check on the left is violated, the same bug may also violate those on the right.
-const CONSEQUENCES: [(&[&str], &[&[&str]]); 4] = [
-    (STALE_READS, &[STALE_READS]),
-    (DIVERGED_REPLICAS, &[DIVERGED_REPLICAS]),
-    (&[names::EXACTLY_ONCE], &[&[names::LINEARIZABLE, names::READ_AFTER_WRITE]]),
-    (LOST_ENTRIES, &[&[names::LEADER_COMPLETENESS], STALE_READS, DIVERGED_REPLICAS]),
-];
 
 /// The violated checks of one row of a baseline.
 pub(super) struct KnownViolations<'a> {
@@ -56,8 +30,8 @@ impl<'a> KnownViolations<'a> {
     pub(super) fn new_in(&self, answer: &Answer) -> Vec<String> {
         let mut new = self.new_without_fault(&answer.without_fault);
         // Without a fault, a read is stale only for an instant, so the baseline may have needed the fault to catch one.
-        if !self.of_row.is_empty() && self.of_row.iter().all(|check| STALE_READS.contains(check)) {
-            new.retain(|check| !STALE_READS.contains(&check.as_str()));
+        if !self.of_row.is_empty() && self.of_row.iter().all(|check| harm_of(check).may_be_stale_read()) {
+            new.retain(|check| !harm_of(check).may_be_stale_read());
         }
         for check in checks_under_fault(answer) {
             let is_known = explains(&self.of_row, check) || explains(&self.without_fault, check);
@@ -81,7 +55,7 @@ pub(super) fn violated_without_fault(column: &Column) -> impl Iterator<Item = &s
 
 /// Whether the fault has led to more than stale reads. Only the age of stale reads depends on the load of the host.
 pub(super) fn shows_more_than_stale_reads(answer: &Answer) -> bool {
-    names(&answer.violations).any(|check| !STALE_READS.contains(&check))
+    answer.violations.iter().any(|violation| !violation.harm().may_be_stale_read())
 }
 
 /// Whether a repetition has violated nothing that the earlier answer has not, and lacks its proof.
@@ -122,9 +96,47 @@ fn checks_under_fault(answer: &Answer) -> Vec<&str> {
 }
 
 fn explains(known: &[&str], check: &str) -> bool {
-    known.contains(&check)
-        || CONSEQUENCES.iter().any(|(causes, effects)| {
-            causes.iter().any(|cause| known.contains(cause))
-                && effects.iter().any(|some| some.contains(&check))
-        })
+    known.iter().any(|cause| *cause == check || may_bring(harm_of(cause), harm_of(check)))
+}
+
+/// Whether the bug behind the harm `cause` may also show as the harm `effect`, in another check.
+fn may_bring(cause: Harm, effect: Harm) -> bool {
+    let is_divergence =
+        |harm| matches!(harm, Harm::DivergedReplicas | Harm::WrongReplica | Harm::DivergedState);
+    match cause {
+        Harm::LostWrite => effect == cause || may_bring(Harm::LostEntry, effect),
+        Harm::LostEntry => effect == cause || effect.may_be_stale_read() || is_divergence(effect),
+        Harm::DuplicateUpdate => effect == cause || effect == Harm::WrongValue,
+        _ if cause.may_be_stale_read() => effect.may_be_stale_read(),
+        _ => is_divergence(cause) && is_divergence(effect),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_milder_harm_never_explains_a_worse_one() {
+        for (known, check, is_explained) in [
+            ("monotonic-reads", "linearizable", true),
+            ("linearizable", "stale-read", true),
+            ("linearizable", "lost-commits", false),
+            ("linearizable", "exactly-once", false),
+            ("exactly-once", "read-after-write", true),
+            ("exactly-once", "stale-read", false),
+            ("audit", "state-hash-equal", true),
+            ("commit-monotonic", "converges", true),
+            ("converges", "stale-read", false),
+            ("lost-commits", "leader-completeness", true),
+            ("lost-commits", "audit", true),
+            ("leader-completeness", "read-your-writes", true),
+            ("leader-completeness", "lost-commits", false),
+            ("vote-once", "vote-once", true),
+            ("vote-once", "election-safety", false),
+            ("delivery", "isolation", false),
+        ] {
+            assert_eq!(explains(&[known], check), is_explained, "{known}, {check}");
+        }
+    }
 }

@@ -85,7 +85,7 @@ fn have_nodes_failed(judged: &Judged) -> bool {
     let mut violated = judged.checks.iter().filter(|check| check.is_unexpected());
     judged.exit == Exit::Usage
         || is_in_doubt(judged)
-        || violated.any(|check| Severity::of(check, &judged.directory) != Severity::WrongAnswer)
+        || violated.any(|check| Severity::of(check.harm()) != Severity::WrongAnswer)
 }
 
 impl Hunt<'_> {

@@ -19,7 +19,7 @@ use shrink::{Draft, Outcome, Purpose, Sought, replay};
 use util::exit::Failure;
 
 use super::{Hunt, outcome};
-use crate::cause::{Cause, is_read_check, symptom_of};
+use crate::cause::{Cause, symptom_of};
 use crate::finding::Finding;
 use crate::found::{self, KeptSuite};
 
@@ -89,8 +89,8 @@ impl Sought for SameFinding<'_, '_> {
         // Only the final reads tell a lost write from a stale read.
         let needs_final_reads = self.cause.has_lost_data();
         Ok(Job::new(plan, text).ending_at(move |check| {
-            let is_own =
-                symptom_of(&check.name) == symptom && !(needs_final_reads && is_read_check(&check.name));
+            let is_own = symptom_of(&check.name) == symptom
+                && !(needs_final_reads && check.harm().may_be_stale_read());
             check.is_unexpected() && (is_own || check.name == NODES_STAY_UP)
         }))
     }

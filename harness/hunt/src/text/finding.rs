@@ -8,7 +8,7 @@ use util::shell;
 
 use super::count::{Noun, count};
 use super::stored_phrases::translated;
-use crate::cause::{Cause, DAMAGE_CHECKS};
+use crate::cause::{Anomaly, Cause};
 use crate::finding::Finding;
 use crate::id::covers;
 use crate::lifecycle::{FailureRate, FindingState};
@@ -99,10 +99,9 @@ impl Finding {
             lines.push(localized!(language, "{check}：{proof}", "{check}: {proof}"));
             // The title names the loss, so its proof must not be missing.
             let anomaly = self.cause.as_ref().and_then(|cause| cause.anomaly);
-            let loss =
-                DAMAGE_CHECKS.iter().find(|(_, proven)| Some(*proven) == anomaly).map(|(name, _)| *name);
-            let (losses, others): (Vec<_>, Vec<_>) =
-                others.iter().partition(|(check, _)| Some(check.as_str()) == loss);
+            let is_its_loss =
+                |check: &str| anomaly.is_some() && Anomaly::lasting(judge::harm_of(check)) == anomaly;
+            let (losses, others): (Vec<_>, Vec<_>) = others.iter().partition(|(check, _)| is_its_loss(check));
             for (check, proof) in losses {
                 let proof = cut::lines(proof);
                 lines.push(localized!(language, "{check}：{proof}", "{check}: {proof}"));

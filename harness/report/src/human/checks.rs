@@ -5,15 +5,14 @@
 
 use std::fmt::Write as _;
 
-use checker::properties::names::{LINEARIZABLE, MONOTONIC_READS, READ_YOUR_WRITES, STALE_READ};
+use checker::properties::Harm;
+use checker::properties::names::LINEARIZABLE;
 use checker::verdict::{Coverage, Verdict, counted, render};
 use judge::{Check, Expected, Judged, JudgedThreshold};
 
 use super::Detail;
 use crate::Style;
 
-/// Each of these sees only some of the wrong answers that `linearizable` sees.
-const NARROWER: [&str; 3] = [STALE_READ, MONOTONIC_READS, READ_YOUR_WRITES];
 /// The most checks that the summary line of the checks that held lists by name. If there are more, or if the
 /// run has a violation, the line only counts them.
 const NAMED_MAX: usize = 2;
@@ -81,7 +80,8 @@ fn rest(checks: &[&Check], thresholds: usize, judged: &Judged, style: Style) -> 
 }
 
 fn line(check: &Check, judged: &Judged, detail: Detail, style: Style) -> String {
-    let is_contradicted = NARROWER.contains(&check.name.as_str())
+    // A check of stale reads sees only some of the wrong answers that `linearizable` sees.
+    let is_contradicted = check.harm() == Harm::StaleRead
         && judged.checks.iter().any(|other| other.name == LINEARIZABLE && other.is_violated());
     let body = match &check.verdict {
         Verdict::Holds(coverage) if detail == Detail::Short && !is_weak(coverage) => {

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use checker::properties::names::{LOST_COMMITS, MONOTONIC_READS, READ_YOUR_WRITES, STALE_READ};
+use checker::properties::Harm;
 use suite::scenario::FaultModel;
 use suite::{Language, localized};
 
@@ -18,8 +18,6 @@ use crate::{Answer, Data, Outage, Verdict};
 
 /// The most kinds of faults that a statement names.
 const NAMED_FAULTS_MAX: usize = 3;
-/// Only a stale read violates these checks.
-const STALE_READ_CHECKS: [&str; 3] = [STALE_READ, READ_YOUR_WRITES, MONOTONIC_READS];
 
 pub(super) struct Summary {
     /// The title of the column of stores, and then one for each statement of a line.
@@ -43,25 +41,29 @@ pub(super) struct Statement {
     pub(super) is_harm: bool,
 }
 
+/// What a column of the summary asks about each store.
 #[derive(Clone, Copy)]
-enum Harm {
+enum Question {
     Loss,
     StaleReads,
     /// A loss, a stale read or another violation. Faults outside the fault model are counted this way, because they can leave
     /// one replica with writes that the others lack. Whether a run then shows a loss depends only on
     /// whether its reads reach that replica.
-    Any,
+    AnyHarm,
 }
 
 impl Summary {
     pub(super) fn new(profile: &Profile, headings: &[Heading], language: Language) -> Self {
         let has_outside = rows_of(profile, FaultModel::Outside).next().is_some();
-        let harms = [Harm::Loss, Harm::StaleReads].into_iter().chain(has_outside.then_some(Harm::Any));
+        let questions = [Question::Loss, Question::StaleReads]
+            .into_iter()
+            .chain(has_outside.then_some(Question::AnyHarm));
         let has_others = profile.columns.iter().any(|column| !other_violations(profile, column).is_empty());
         let mut lines = Vec::new();
         for (column, heading) in profile.columns.iter().zip(headings) {
-            let mut statements =
-                Vec::from_iter(harms.clone().map(|harm| harm.statement(profile, column, language)));
+            let mut statements = Vec::from_iter(
+                questions.clone().map(|question| question.statement(profile, column, language)),
+            );
             statements.extend(has_others.then(|| others_statement(profile, column, language)));
             statements.extend([failover(column, language), tested(column, language)]);
             let version = heading.further_version().cloned().unwrap_or_default();
@@ -71,7 +73,7 @@ impl Summary {
             });
         }
         let mut headings = vec![localized!(language, "存储", "store")];
-        headings.extend(harms.map(|harm| harm.heading(language)));
+        headings.extend(questions.map(|question| question.heading(language)));
         headings.extend(has_others.then(|| localized!(language, "其他违规", "other violations")));
         headings.push(localized!(language, "故障切换", "failover"));
         headings.push(localized!(language, "已测试", "tested"));
@@ -115,12 +117,12 @@ fn tested(column: &Column, language: Language) -> Statement {
     }
 }
 
-impl Harm {
+impl Question {
     fn heading(self, language: Language) -> String {
         match self {
-            Harm::Loss => localized!(language, "丢数据", "loses data"),
-            Harm::StaleReads => localized!(language, "读到旧值", "reads stale"),
-            Harm::Any => {
+            Question::Loss => localized!(language, "丢数据", "loses data"),
+            Question::StaleReads => localized!(language, "读到旧值", "reads stale"),
+            Question::AnyHarm => {
                 localized!(language, "{OUTSIDE_MARK} 故障的损害", "harm by {OUTSIDE_MARK} faults")
             }
         }
@@ -132,39 +134,39 @@ impl Harm {
             return None;
         }
         let numbers = answer.numbers.as_ref();
-        let violates = |checks: &[&str]| {
-            answer.violations.iter().any(|violation| checks.contains(&violation.check.as_str()))
-        };
         let (count, is_proved) = match self {
-            Harm::Loss => (numbers.and_then(|numbers| numbers.lost_writes), violates(&[LOST_COMMITS])),
-            Harm::StaleReads => {
+            Question::Loss => {
+                let is_proved = answer.violations.iter().any(|violation| violation.harm() == Harm::LostWrite);
+                (numbers.and_then(|numbers| numbers.lost_writes), is_proved)
+            }
+            Question::StaleReads => {
                 let mut results = answer.runs.iter().map(|run| (run.verdict, run.data));
                 let is_proved = results.any(|result| result == (Verdict::Unsafe, Some(Data::Stale)));
                 (numbers.and_then(|numbers| numbers.stale_reads), is_proved)
             }
-            Harm::Any if answer.verdict == Verdict::Unsafe => return Some(true),
-            Harm::Any if Harm::StaleReads.is_in(answer) == Some(true) => return Some(true),
-            Harm::Any => return Harm::Loss.is_in(answer),
+            Question::AnyHarm if answer.verdict == Verdict::Unsafe => return Some(true),
+            Question::AnyHarm if Question::StaleReads.is_in(answer) == Some(true) => return Some(true),
+            Question::AnyHarm => return Question::Loss.is_in(answer),
         };
         if is_proved { Some(true) } else { count.map(|count| count > 0) }
     }
 
     fn needs_no_fault(self, column: &Column) -> bool {
-        let checks: &[&str] = match self {
-            Harm::Loss
+        let harm = match self {
+            Question::Loss
                 if column.calibration.as_ref().is_some_and(|measured| measured.control.loses_writes) =>
             {
                 return true;
             }
-            Harm::Loss => &[LOST_COMMITS],
-            Harm::StaleReads => &STALE_READ_CHECKS,
-            Harm::Any => return false,
+            Question::Loss => Harm::LostWrite,
+            Question::StaleReads => Harm::StaleRead,
+            Question::AnyHarm => return false,
         };
-        known::violated_without_fault(column).any(|check| checks.contains(&check))
+        known::violated_without_fault(column).any(|check| judge::harm_of(check) == harm)
     }
 
     fn statement(self, profile: &Profile, column: &Column, language: Language) -> Statement {
-        let is_outside = matches!(self, Harm::Any);
+        let is_outside = matches!(self, Question::AnyHarm);
         let rows = rows_of(profile, if is_outside { FaultModel::Outside } else { FaultModel::Inside });
         let tested = Vec::from_iter(rows.filter_map(|row| Some((row, self.is_in(column.answer(&row.id)?)?))));
         let harmed = Vec::from_iter(tested.iter().filter(|(_, is_harmed)| *is_harmed).map(|(row, _)| *row));
@@ -219,9 +221,10 @@ fn named_faults(rows: &[&RowHeading], language: Language) -> String {
 fn other_violations<'c>(profile: &Profile, column: &'c Column) -> Vec<&'c Answer> {
     let is_other = |answer: &&Answer| {
         matches!(answer.verdict, Verdict::Unsafe | Verdict::UnsafeWithoutFault)
-            && [Harm::Loss, Harm::StaleReads].iter().all(|harm| {
-                let is_usual = answer.verdict == Verdict::UnsafeWithoutFault && harm.needs_no_fault(column);
-                harm.is_in(answer) != Some(true) && !is_usual
+            && [Question::Loss, Question::StaleReads].iter().all(|question| {
+                let is_usual =
+                    answer.verdict == Verdict::UnsafeWithoutFault && question.needs_no_fault(column);
+                question.is_in(answer) != Some(true) && !is_usual
             })
     };
     let counted_answer = |row: &RowHeading| {
