@@ -1,7 +1,7 @@
 //! The one line in which a program says why it exits, and the place in its code.
 //!
-//! Invariant: ids in users' files were made from the line that [`by_last_messages`] chooses, so that choice must not change. [`of`]
-//! differs from it only after a panic.
+//! Invariant: the ids of findings in users' files depend on the lines that [`reason`], [`deadly_place`] and [`most_alarming_place`]
+//! choose, so these choices must not change.
 
 /// Only this many of its last messages can be the reason. Earlier errors were survived.
 const MESSAGES: usize = 8;
@@ -31,12 +31,8 @@ pub fn of(streams: &[Vec<String>]) -> Option<String> {
     reason(streams, |messages| place(messages, Alarm::of))
 }
 
-/// Like [`of`], but by the rule of earlier releases, which may choose a line that the program prints after every panic.
-pub fn by_last_messages(streams: &[Vec<String>]) -> Option<String> {
-    reason(streams, |messages| deadly_place(messages).or_else(|| most_alarming_place(messages, Alarm::of)))
-}
-
-fn reason(streams: &[Vec<String>], place: impl Fn(&[String]) -> Option<usize>) -> Option<String> {
+/// The most alarming of the messages that `place` chooses, one from each stream.
+pub fn reason(streams: &[Vec<String>], place: impl Fn(&[String]) -> Option<usize>) -> Option<String> {
     let reasons = streams.iter().filter_map(|lines| {
         let mut messages = messages(lines);
         Some(messages.swap_remove(place(&messages)?))
@@ -186,11 +182,13 @@ fn last_messages(lines: &[impl AsRef<str>]) -> impl DoubleEndedIterator<Item = (
     last.filter(|(_, line)| !is_frame(line))
 }
 
-fn deadly_place(lines: &[impl AsRef<str>]) -> Option<usize> {
+/// Where the report of a death begins.
+pub fn deadly_place(lines: &[impl AsRef<str>]) -> Option<usize> {
     last_messages(lines).find(|(_, line)| is_deadly(line)).map(|(at, _)| at)
 }
 
-fn most_alarming_place(lines: &[impl AsRef<str>], alarm: impl Fn(&str) -> Alarm) -> Option<usize> {
+/// Where the most alarming of the last messages is.
+pub fn most_alarming_place(lines: &[impl AsRef<str>], alarm: impl Fn(&str) -> Alarm) -> Option<usize> {
     last_messages(lines).rev().take(MESSAGES).max_by_key(|(at, line)| (alarm(line), *at)).map(|(at, _)| at)
 }
 
@@ -364,17 +362,17 @@ mod tests {
         let join = "thread 'main' panicked at src/main.rs:9:1:\ncalled `Result::unwrap()` on an `Err` value: Any { .. }";
         let served = format!("{}bye", "10:11:12 served a call\n".repeat(9));
         let gave_up = format!("{advice}\nFATAL no disk");
-        for (after, reason, former) in [
-            (advice.as_str(), "panic: no log", "at the time of this error."),
-            (abort, "panic: no log", "thread caused non-unwinding panic. aborting."),
-            (join, "panic: no log", "panic: called `Result::unwrap()` on an `Err` value: Any { .. }"),
-            ("note: run with a backtrace", "panic: no log", "panic: no log"),
-            (served.as_str(), "bye", "bye"),
-            (gave_up.as_str(), "FATAL no disk", "FATAL no disk"),
+        for (after, reason) in [
+            (advice.as_str(), "panic: no log"),
+            (abort, "panic: no log"),
+            (join, "panic: no log"),
+            ("note: run with a backtrace", "panic: no log"),
+            (served.as_str(), "bye"),
+            (gave_up.as_str(), "FATAL no disk"),
         ] {
             let log = format!("panicked at src/a.rs:1:2:\nno log\n{after}");
             let streams = [Vec::from_iter(log.lines().map(str::to_owned))];
-            assert_eq!([of(&streams).unwrap(), by_last_messages(&streams).unwrap()], [reason, former]);
+            assert_eq!(of(&streams).unwrap(), reason);
             let at = place(&streams[0], Alarm::of);
             assert_eq!(at == Some(0), reason == "panic: no log", "{after}");
         }

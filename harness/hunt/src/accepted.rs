@@ -1,23 +1,22 @@
 //! The findings that a team knows of and lives with: `accepted.txt`, beside the kept suites of a subject.
 //!
-//! Each line is `ID: REASON`. Invariant: a line without a reason accepts nothing, and is an error. A line with an id of an earlier
-//! release accepts one message, although several may have had that id.
+//! Each line is `ID: REASON`. Invariant: a line without a reason accepts nothing, and is an error.
+//! `old_ids` decides about the lines with ids of earlier releases.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use checker::history::visible;
-use judge::{RECOVERS, store_message};
+use judge::RECOVERS;
 use util::exit::Failure;
 use yaml::diagnostics::Diagnostics;
 
 use super::cause::{Cause, NEVER_FORMS, NODE_STAYS_DOWN, WRONG_VALUE};
-use super::dedup::milliseconds;
 use super::finding::Finding;
 use super::found;
 use super::id::{self, ANY, covers};
-use super::results::StoredResult;
+use super::old_ids::origins::Origin;
 
 pub const FILE: &str = "accepted.txt";
 const UTF16_MARK_BYTES: usize = 2;
@@ -31,24 +30,15 @@ pub struct Accepted {
     /// One for each line that can match no finding.
     pub warnings: Vec<String>,
     /// What is known about the finding that each old id was written for.
-    origins: BTreeMap<String, Origin>,
+    pub(super) origins: BTreeMap<String, Origin>,
 }
 
 #[derive(Clone, Debug)]
-struct Entry {
+pub(super) struct Entry {
     /// The file and the number of the line.
-    place: String,
-    id: String,
-    reason: String,
-}
-
-/// The findings that had one old id in the past.
-#[derive(Clone, Debug, Default)]
-struct Origin {
-    /// The symptoms of the findings, from the files of release 0.1.1.
-    symptoms: BTreeSet<String>,
-    /// The whole messages of the findings, from the files of releases after 0.1.1.
-    messages: BTreeSet<String>,
+    pub(super) place: String,
+    pub(super) id: String,
+    pub(super) reason: String,
 }
 
 /// What the file says about one finding.
@@ -109,44 +99,7 @@ impl Accepted {
         Ok(())
     }
 
-    /// Learns from earlier results and from the kept suites which messages the old ids were written for.
-    pub fn learn_origins(&mut self, results: &[StoredResult], kept: &[PathBuf]) {
-        // People write a line for a finding that failed their hunt. One that was accepted may have slipped in under that line.
-        let failing = results.iter().flat_map(|result| &result.summary.findings).flat_map(Finding::members);
-        let accepted = results.iter().flat_map(|result| result.summary.accepted());
-        let mut reported = BTreeSet::new();
-        for cause in failing.filter_map(|finding| finding.cause.as_ref()) {
-            if cause.message.is_none() {
-                self.origin(&cause.id).symptoms.insert(cause.symptom.clone());
-                reported.insert(cause.id.clone());
-            }
-        }
-        for cause in accepted.filter_map(|finding| finding.cause.as_ref()) {
-            match &cause.message {
-                None if !reported.contains(&cause.id) => {
-                    self.origin(&cause.id).symptoms.insert(cause.symptom.clone());
-                }
-                Some(message) if self.entry_for(&cause.id).is_none() => {
-                    self.origin(&cause.old_id()).messages.insert(message.clone());
-                }
-                _ => {}
-            }
-        }
-        for file in kept {
-            let header = found::Header::read(file);
-            if let Some((old_id, message)) = header.old_id.zip(header.message) {
-                self.origin(&old_id).messages.insert(message);
-            } else if let Some(assertion) = header.assertion {
-                self.origin(&found::id_of(file)).symptoms.insert(store_message::symptom(&assertion));
-            }
-        }
-    }
-
-    fn origin(&mut self, old_id: &str) -> &mut Origin {
-        self.origins.entry(old_id.to_owned()).or_default()
-    }
-
-    fn entry_for(&self, id: &str) -> Option<&Entry> {
+    pub(super) fn entry_for(&self, id: &str) -> Option<&Entry> {
         self.entries.iter().find(|entry| covers(&entry.id, id))
     }
 
@@ -155,61 +108,8 @@ impl Accepted {
         if let Some(entry) = self.entry_for(&cause.id) {
             return Decision { reason: Some(entry.reason.clone()), ..Decision::default() };
         }
-        let Some(Entry { place, id, reason }) = cause.old_ids().find_map(|id| self.entry_for(&id)) else {
-            let owns_old_id = cause.is_old_id_complete();
-            return Decision { reason: None, owns_old_id, warning: self.similar_line(cause) };
-        };
-        let new_id = &cause.id;
-        let release = if cause.former.is_some() { "an earlier release" } else { "release 0.1.1" };
-        if !self.is_origin(cause, all) {
-            let warning = format!(
-                "{place}: `{id}` is an id of {release}, and stands for another message that begins alike. So it does not accept `{new_id}`"
-            );
-            return Decision { warning: Some(warning), ..Decision::default() };
-        }
-        let mut warning = None;
-        if !cause.is_old_id_complete() {
-            warning = Some(format!(
-                "{place}: `{id}` is an id of {release}, which different messages can share. If you mean \"{}\", replace it by `{new_id}`",
-                report::cut::lines(cause.quote().unwrap_or_default())
-            ));
-        }
-        Decision { reason: Some(reason.clone()), owns_old_id: true, warning }
-    }
-
-    /// Whether the line with its old id may have been written for this finding.
-    fn is_origin(&self, cause: &Cause, all: &[Finding]) -> bool {
-        let old_id = cause.old_id();
-        let origin = self.origins.get(&old_id).cloned().unwrap_or_default();
-        let has_known_message =
-            |cause: &Cause| cause.message.as_ref().is_some_and(|message| origin.messages.contains(message));
-        let fits = |cause: &Cause| {
-            let symptom = store_message::normalise(&cause.symptom);
-            (origin.symptoms.is_empty()
-                || origin.symptoms.iter().any(|old| store_message::normalise(old) == symptom))
-                && (origin.messages.is_empty()
-                    || has_known_message(cause)
-                    || cause.former.as_ref().is_some_and(|former| origin.messages.contains(&former.message)))
-        };
-        if !fits(cause) {
-            return false;
-        }
-        // Each message that was reported under the id may have been meant. Otherwise the line stands for one of those in this hunt.
-        let is_competitor = |other: &Cause| {
-            other.old_id() == old_id
-                && fits(other)
-                && self.entry_for(&other.id).is_none()
-                && (origin.symptoms.is_empty() || other.symptom == cause.symptom)
-        };
-        let causes = all.iter().filter_map(|finding| Some((finding, finding.cause.as_ref()?)));
-        let likeliest = causes.filter(|(_, other)| is_competitor(other)).min_by_key(|(finding, other)| {
-            let is_of_its_suite = finding
-                .file
-                .as_ref()
-                .is_some_and(|file| other.old_ids().any(|id| id == found::id_of(file.as_ref())));
-            (!is_of_its_suite, !other.is_old_id_complete(), milliseconds(other.first_after_seconds))
-        });
-        has_known_message(cause) || likeliest.is_none_or(|(_, other)| other.message == cause.message)
+        let unmatched = || Decision { warning: self.similar_line(cause), ..Decision::without_line(cause) };
+        self.decide_by_old_id(cause, all).unwrap_or_else(unmatched)
     }
 
     /// A hint at a line whose id differs only in its hash, perhaps because a source line has moved.

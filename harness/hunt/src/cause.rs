@@ -23,6 +23,8 @@ use shrink::class_of;
 use suite::{FaultUse, Language};
 
 use super::severity::Severity;
+use crate::old_ids::panics::FormerName;
+use crate::old_ids::symptom::symptom;
 use crate::text::faults::FaultsBefore;
 
 /// The one symptom of all checks of values, because one lost write or old value fails any of them.
@@ -76,13 +78,6 @@ pub enum Trigger {
     Failover,
     /// A node was cut off, frozen or restarted, and no change of the leader was seen.
     LaggingNode,
-}
-
-/// The id and the message of a crash in earlier releases. Different panics of one store share them.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct FormerName {
-    pub id: String,
-    pub message: String,
 }
 
 /// The cause of one occurrence, or of the finding that it is the example of.
@@ -294,7 +289,8 @@ impl FailedRun<'_> {
             found_by: None,
         };
         cause.name();
-        Some(cause.one_for_each(self.messages(check, found)))
+        let with_messages = self.with_messages(&cause, check, found);
+        Some(cause.or_distinct(with_messages))
     }
 
     fn replica_damage(&self) -> Option<ReplicaDamage> {
@@ -374,19 +370,23 @@ impl FailedRun<'_> {
         silences_node.then_some(Trigger::LaggingNode)
     }
 
-    /// The messages of the store, if this check is about messages.
-    fn messages(&self, check: &Check, found: &Counterexample) -> Vec<StoreMessage> {
+    /// A copy of `cause` for each message of the store, if this check is about messages.
+    fn with_messages(&self, cause: &Cause, check: &Check, found: &Counterexample) -> Vec<Cause> {
         let Ok(dir) = RunDir::open(&self.judged.directory) else { return Vec::new() };
         let exits = &self.record.unexpected_exits;
-        match check.name.as_str() {
+        let of_exit = |exit| {
+            cause.with_message(StoreMessage::from_exit(dir.path(), exit)).with_former_name(dir.path(), exit)
+        };
+        let messages = match check.name.as_str() {
             NODES_STAY_UP if exits.is_empty() => {
                 found.evidence.iter().map(|crash| StoreMessage::from_line(dir.path(), &crash.what)).collect()
             }
-            NODES_STAY_UP => exits.iter().map(|exit| StoreMessage::from_exit(dir.path(), exit)).collect(),
+            NODES_STAY_UP => return exits.iter().map(of_exit).collect(),
             "never" => StoreMessage::of_never_lines(&dir),
             "assertions" => StoreMessage::of_assertions(&dir),
             _ => Vec::new(),
-        }
+        };
+        messages.into_iter().map(|message| cause.with_message(message)).collect()
     }
 
     /// The faults in `spans` that were not injected at crash points, sorted by the number of their nodes.
@@ -420,11 +420,10 @@ impl FailedRun<'_> {
 }
 
 impl Cause {
-    /// A cause for each different message, or this one if there is no message.
-    fn one_for_each(self, messages: Vec<StoreMessage>) -> Vec<Cause> {
+    /// The causes in `with_messages` that have different ids, or this one if there is no message.
+    fn or_distinct(self, with_messages: Vec<Cause>) -> Vec<Cause> {
         let mut causes: Vec<Cause> = Vec::new();
-        for message in messages {
-            let one = self.with_message(message);
+        for one in with_messages {
             if causes.len() < MESSAGES_MAX && causes.iter().all(|known| known.id != one.id) {
                 causes.push(one);
             }
@@ -433,11 +432,14 @@ impl Cause {
     }
 
     pub(super) fn with_message(&self, message: StoreMessage) -> Cause {
-        let StoreMessage { symptom, message, location, is_distinctive, former } = message;
-        let former = former
-            .map(|former| FormerName { message: former.message.clone(), id: self.with_message(*former).id });
-        let mut cause =
-            Cause { symptom, message: Some(message), location, former, is_distinctive, ..self.clone() };
+        let StoreMessage { line, message, location, is_distinctive } = message;
+        let mut cause = Cause {
+            symptom: symptom(&line),
+            message: Some(message),
+            location,
+            is_distinctive,
+            ..self.clone()
+        };
         cause.name();
         cause
     }

@@ -1,4 +1,4 @@
-//! The id of a finding, and the id that release 0.1.1 gave to the same finding.
+//! The id of a finding.
 //!
 //! Invariant: the id of a message ends in a hash of all of it, so two messages never share one. An id is lower-case ASCII, because it
 //! is also the name of a file.
@@ -18,15 +18,15 @@ pub(super) const ANY: &str = "*";
 const HASH_DIGITS: usize = 8;
 /// The distance from a full-width sign to the same sign in ASCII.
 const FULL_WIDTH_OFFSET: u32 = 0xfee0;
-const WORDS_MAX: usize = 10;
+pub(super) const WORDS_MAX: usize = 10;
 /// With the hash, this makes the 64 bytes that the name of a suite may have.
 const SLUG_BYTES_MAX: usize = 55;
 
-fn words(text: &str) -> impl Iterator<Item = &str> {
+pub(super) fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|sign: char| !sign.is_ascii_alphanumeric()).filter(|word| !word.is_empty())
 }
 
-fn slug(text: &str) -> String {
+pub(super) fn slug(text: &str) -> String {
     words(text).take(WORDS_MAX).collect::<Vec<_>>().join("-").to_lowercase()
 }
 
@@ -56,7 +56,7 @@ impl Cause {
     pub(super) fn name(&mut self) {
         self.id = match &self.message {
             Some(message) => self.with_needs(of_message(message, self.location.as_deref())),
-            None => self.old_id(),
+            None => self.id_of_symptom(),
         };
         debug_assert!(
             self.id.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'+')),
@@ -77,24 +77,10 @@ impl Cause {
         }
     }
 
-    /// The id in release 0.1.1: the first ten ASCII words of the symptom. Different messages may share it.
-    pub fn old_id(&self) -> String {
+    /// The first ten ASCII words of its symptom, and its needs.
+    pub(super) fn id_of_symptom(&self) -> String {
         let symptom = slug(&self.symptom);
         self.with_needs(if symptom.is_empty() { "ended".to_owned() } else { symptom })
-    }
-
-    /// All ids that earlier releases gave to it, the latest first. Different messages may share each of them.
-    pub fn old_ids(&self) -> impl Iterator<Item = String> {
-        self.former.iter().map(|former| former.id.clone()).chain([self.old_id()])
-    }
-
-    /// Whether the old id spells out the whole message, so that a line with it was hardly written for another one.
-    pub(super) fn is_old_id_complete(&self) -> bool {
-        let Some(message) = &self.message else { return true };
-        let is_plain = |sign: char| sign.is_ascii_alphanumeric() || " #:;.,'\"`()[]/_-".contains(sign);
-        message.chars().all(is_plain)
-            && words(message).count() < WORDS_MAX
-            && slug(message) == slug(&self.symptom)
     }
 
     fn with_needs(&self, mut id: String) -> String {

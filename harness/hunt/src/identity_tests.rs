@@ -3,12 +3,14 @@
 use std::fs;
 use std::path::Path;
 
-use judge::store_message::{self, StoreMessage};
+use judge::store_message::StoreMessage;
 
 use super::accepted::{Accepted, Decision};
+use super::cause::Cause;
 use super::dedup;
 use super::finding::Finding;
 use super::keep_going_tests::finding;
+use super::old_ids::symptom::symptom;
 use super::results::StoredResult;
 use super::summary::Summary;
 use super::tests::clean;
@@ -26,7 +28,7 @@ fn crash(line: &str) -> Finding {
 
 /// A finding as release 0.1.1 stored it.
 fn old_crash(line: &str) -> Finding {
-    finding(&store_message::symptom(line), &["kill"], "set")
+    finding(&symptom(line), &["kill"], "set")
 }
 
 fn accepted(bytes: impl AsRef<[u8]>) -> Accepted {
@@ -94,13 +96,9 @@ fn the_id_of_a_line_that_follows_every_panic_still_accepts_one_panic() {
     const ADVICE: &str = "at the time of this error.";
     let panic = |reason: &str| {
         let read = |line: &str| StoreMessage::from_line(Path::new("/nowhere"), line);
-        let message = StoreMessage {
-            symptom: read(ADVICE).symptom,
-            former: Some(Box::new(read(ADVICE))),
-            ..read(reason)
-        };
         let former = crash(ADVICE);
-        Finding { cause: former.cause.as_ref().map(|cause| cause.with_message(message)), ..former }
+        let renamed = |cause: &Cause| cause.with_message(read(reason)).with_former_message(read(ADVICE));
+        Finding { cause: former.cause.as_ref().map(renamed), ..former }
     };
     let both = [panic("panic: the key file is corrupt"), panic("panic: the log has a gap")];
     assert_eq!(dedup::findings_of(both.to_vec()).len(), 2);

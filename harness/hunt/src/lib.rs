@@ -21,6 +21,7 @@ mod leak_tests;
 pub mod lifecycle;
 pub mod merge;
 mod occurrence;
+mod old_ids;
 pub mod results;
 mod same_cause;
 #[cfg(test)]

@@ -10,7 +10,7 @@ use super::Timestamp;
 use super::observation::{FindingRef, Observation, Observed};
 use crate::finding::Finding;
 use crate::found::{self, Header, KeptSuite};
-use crate::id::{self, covers};
+use crate::id;
 use crate::results::StoredResult;
 
 /// The usual `--out` folder.
@@ -122,8 +122,7 @@ impl Sources<'_> {
 fn suite_of<'k>(finding: &Finding, kept: &'k [KeptSuite]) -> Option<&'k KeptSuite> {
     let has_its_id = |kept: &&KeptSuite| {
         let id = found::id_of(kept.file.as_ref());
-        id == finding.id()
-            || finding.cause.as_ref().is_some_and(|cause| cause.is_old_id_complete() && cause.old_id() == id)
+        id == finding.id() || finding.cause.as_ref().is_some_and(|cause| cause.had_own_id(&id))
     };
     let name = finding.file.as_ref().and_then(|file| Path::new(file).file_name());
     let is_its_file = |kept: &&KeptSuite| Path::new(&kept.file).file_name() == name;
@@ -155,7 +154,7 @@ impl Known {
         let id = &self.reference.id;
         let is_alike = match (&self.finding, &new.cause) {
             (Some(old), _) => is_same(old, new),
-            (None, Some(cause)) => covers(id, &cause.id) || cause.old_ids().any(|old| covers(id, &old)),
+            (None, Some(cause)) => cause.is_or_was_covered_by(id),
             (None, None) => false,
         };
         // A run of its own suite may fail after other faults. A suite that is not named after a finding owns any failure.
@@ -175,8 +174,7 @@ impl Known {
 fn is_same(old: &Finding, new: &Finding) -> bool {
     match (&old.cause, &new.cause) {
         (Some(old), Some(new)) => {
-            let is_renamed = new.former.as_ref().is_some_and(|former| former.id == old.id);
-            old.id == new.id || is_renamed || old.explains(new) || new.explains(old)
+            old.id == new.id || new.is_renamed_from(old) || old.explains(new) || new.explains(old)
         }
         _ => new.violated.iter().any(|(check, _)| old.violated.iter().any(|(own, _)| own == check)),
     }

@@ -115,10 +115,8 @@ impl<'a> Writer<'a> {
         for finding in &mut summary.findings {
             let decision = match (&finding.cause, self.search.keep_going) {
                 (Some(cause), Some(accepted)) => accepted.decide(cause, &findings),
-                (cause, _) => {
-                    let owns_old_id = cause.as_ref().is_some_and(|cause| cause.is_old_id_complete());
-                    Decision { owns_old_id, ..Decision::default() }
-                }
+                (Some(cause), None) => Decision::without_line(cause),
+                (None, _) => Decision::default(),
             };
             finding.reason.clone_from(&decision.reason);
             if let Some(warning) = &decision.warning {

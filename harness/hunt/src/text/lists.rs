@@ -16,7 +16,6 @@ use super::scope::{self, GoOn};
 use super::stored_phrases::translated;
 use super::{Detail, known_findings};
 use crate::finding::Finding;
-use crate::id::covers;
 use crate::summary::{KeptGoing, Summary};
 
 /// The most names in the list of crash points that were not hit.
@@ -305,9 +304,7 @@ impl KeptGoing {
     /// The accepted ids that no finding has, so that the user can remove their lines.
     fn unseen(&self) -> Vec<String> {
         let seen = || self.accepted.iter().filter_map(|finding| finding.cause.as_ref());
-        let is_seen = |id: &str| {
-            seen().any(|cause| covers(id, &cause.id) || cause.old_ids().any(|old| covers(id, &old)))
-        };
+        let is_seen = |id: &str| seen().any(|cause| cause.is_or_was_covered_by(id));
         self.ids.iter().filter(|id| !is_seen(id)).map(|id| visible(id).into_owned()).collect()
     }
 }

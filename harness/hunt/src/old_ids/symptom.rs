@@ -8,7 +8,7 @@ use rundir::{crash_message, without_numbers};
 const SYMPTOM_BYTES_MAX: usize = 160;
 
 /// The line without its date, numbers, directories and quoted data.
-pub fn symptom(line: &str) -> String {
+pub(crate) fn symptom(line: &str) -> String {
     let word = |word: &str| match word.split_once('/').zip(word.rsplit_once('/')) {
         Some(((before, _), (_, name))) if !before.ends_with(char::is_alphanumeric) => {
             format!("{before}{name}")
@@ -24,7 +24,7 @@ pub fn symptom(line: &str) -> String {
     visible(&text[..text.floor_char_boundary(SYMPTOM_BYTES_MAX)]).into_owned()
 }
 
-/// Like `normalise::before_data`, but with the rules of release 0.1.1.
+/// Like `before_data` of `judge::store_message`, but with the rules of release 0.1.1.
 fn symptom_before_data(text: &str) -> &str {
     const WORDS_MIN: usize = 4;
     const NUMBERS_OF_DATA_MIN: usize = 3;
