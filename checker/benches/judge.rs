@@ -10,7 +10,7 @@ use checker::history::{
     Event, EventBody, History, Key, Op, Outcome, ProcessId, Recording, Reply, Value, jsonl,
 };
 use checker::linearizability::{FailedCas, check};
-use checker::properties::{PackedRun, registry};
+use checker::properties::{Run, registry};
 use checker::trace::{PackedTrace, Trace, TraceBuilder};
 use checker::verdict::{Budget, Verdict};
 use rand::{RngExt, SeedableRng};
@@ -156,7 +156,7 @@ fn judge() {
     measure("linearizable", || holds(check(&history, FailedCas::Observe, &budget)));
     measure("read the traces", || parse(&traces));
     let no_calls = Recording::default();
-    let run = PackedRun { trace: &trace, ..PackedRun::of_history(&no_calls, None) };
+    let run = Run { trace: &trace, ..Run::of_history(&no_calls, None) };
     for kind in registry().iter().filter(|kind| kind.needs.is_trace()) {
         measure(kind.name, || holds((kind.judge)(&run, &Default::default(), &budget)));
     }

@@ -3,7 +3,7 @@
 //! Invariant: each update that counts as lost, and each stale read, would violate one of those checks by itself, so the counts are lower bounds.
 
 use super::sessions::SessionIndex;
-use super::{PackedRun, lost_commits};
+use super::{Run, lost_commits};
 use crate::params::Params;
 use crate::verdict::{Budget, Cause};
 
@@ -37,13 +37,13 @@ pub struct StaleRead {
 }
 
 /// Counts the lost updates and the stale reads of a run. Fails if the budget ends first.
-pub fn count_anomalies(run: &PackedRun<'_>, budget: &Budget<'_>) -> Result<Anomalies, Cause> {
+pub fn count_anomalies(run: &Run<'_>, budget: &Budget<'_>) -> Result<Anomalies, Cause> {
     count_anomalies_with(run, &Params::default(), budget)
 }
 
 /// Like [`count_anomalies`], with these settings of `lost-commits`.
 pub fn count_anomalies_with(
-    run: &PackedRun<'_>,
+    run: &Run<'_>,
     settings: &Params,
     budget: &Budget<'_>,
 ) -> Result<Anomalies, Cause> {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::PackedRun;
+use super::Run;
 use crate::history::{Key, Op, Operation, Reply, Value};
 use crate::linearizability::evidence;
 use crate::params::{Param, Params};
@@ -13,7 +13,7 @@ pub(super) type Examined = Result<u64, Verdict>;
 
 /// Like [`count_in_keys`], as a verdict. It is inconclusive if there was nothing to examine.
 pub(super) fn judge_keys(
-    run: &PackedRun<'_>,
+    run: &Run<'_>,
     budget: &Budget<'_>,
     unit: &str,
     judge: &dyn Fn(&[Operation<'_>]) -> Examined,
@@ -27,7 +27,7 @@ pub(super) fn judge_keys(
 
 /// Judges the operations of each key, in the order of their invocations. A violation wins over a key that is undecided.
 pub(super) fn count_in_keys(
-    run: &PackedRun<'_>,
+    run: &Run<'_>,
     budget: &Budget<'_>,
     judge: &dyn Fn(&[Operation<'_>]) -> Examined,
 ) -> Examined {
@@ -91,7 +91,7 @@ pub(super) fn precedes(first: &Operation<'_>, second: &Operation<'_>) -> bool {
 }
 
 /// Whether the operation belongs to the final reads.
-pub(super) fn is_final(run: &PackedRun<'_>, operation: &Operation<'_>) -> bool {
+pub(super) fn is_final(run: &Run<'_>, operation: &Operation<'_>) -> bool {
     run.final_reads_from.is_some_and(|from| operation.invoked.index >= from)
 }
 

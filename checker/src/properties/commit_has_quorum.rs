@@ -17,7 +17,7 @@ use vocabulary::event::{EventKind, EventKinds};
 use super::configurations::{TracedConfigurations, VoterSets};
 use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{Commit, PackedTrace, TraceEvent, TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
@@ -44,7 +44,7 @@ struct Acks {
     has_events: Vec<bool>,
 }
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let acks = match acks(trace, budget) {
         Ok(acks) => acks,

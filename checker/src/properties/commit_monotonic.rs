@@ -15,7 +15,7 @@ use vocabulary::event::{EventKind, EventKinds};
 use super::by_index::ByIndex;
 use super::input::LOG_EVENTS;
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::logs::Row;
 use crate::trace::{Commit, PackedTrace, SnapshotState, TraceEventKind, TracedEntry, TracedNode};
@@ -31,7 +31,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     // The highest commit since the node's start.
     let mut highest: FxHashMap<TracedNode, (u64, usize)> = FxHashMap::default();

@@ -13,7 +13,7 @@ use vocabulary::event::EventKinds;
 
 use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{ConfigState, SnapshotState, TraceEventKind};
 use crate::verdict::{Budget, Verdict};
@@ -36,7 +36,7 @@ struct Latest {
     removed_at: Option<usize>,
 }
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut examined = 0;
     let mut nodes: Vec<Option<Latest>> = vec![None; trace.nodes.len()];

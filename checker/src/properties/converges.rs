@@ -13,7 +13,7 @@ use rustc_hash::FxHashSet;
 use vocabulary::WRITE_ONCE_PREFIX;
 
 use super::by_key::{Examined, answer, is_final, judge_keys, undecided};
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Op, Operation, Recording, Value, visible};
 use crate::model::change;
 use crate::params::Params;
@@ -32,7 +32,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 
 /// An update of unknown outcome may take effect between two final reads. So a difference between replicas is a violation only if
 /// the final reads show that it outlasted the time to converge. Any other difference at the end is inconclusive.
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let within_ns = run.convergence_ns.unwrap_or(u64::MAX);
     judge_keys(run, budget, "final reads", &|operations| {
         let Some(calls) = KeyCalls::new(operations, &|read| is_final(run, read)) else { return Ok(0) };
@@ -47,7 +47,7 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
 /// `finals` holds the positions of the final reads among the operations.
 pub(crate) fn judge_earlier_reads(history: &Recording, finals: &[usize], budget: &Budget<'_>) -> Verdict {
     let starts: FxHashSet<usize> = finals.iter().map(|at| history.operation(*at).invoked.index).collect();
-    let run = PackedRun::of_history(history, None);
+    let run = Run::of_history(history, None);
     judge_keys(&run, budget, "operations", &|operations| {
         if let Some(calls) = KeyCalls::new(operations, &|read| starts.contains(&read.invoked.index)) {
             calls.earlier_reads_hold()?;
@@ -154,11 +154,7 @@ impl<'c, 'h> KeyCalls<'c, 'h> {
 
 /// Returns the number of final reads. The key is inconclusive if it was not read at the end, or if a replica
 /// did not answer.
-fn every_replica_answered(
-    run: &PackedRun<'_>,
-    operations: &[Operation<'_>],
-    calls: &KeyCalls<'_, '_>,
-) -> Examined {
+fn every_replica_answered(run: &Run<'_>, operations: &[Operation<'_>], calls: &KeyCalls<'_, '_>) -> Examined {
     if calls.updates.is_empty() {
         return Ok(0);
     }

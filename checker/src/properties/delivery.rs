@@ -8,7 +8,7 @@ use std::cell::Cell;
 use rustc_hash::FxHashMap;
 
 use super::by_key::{answer, argument, is_final, is_set, judge_keys, precedes, undecided, violated};
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Operation, Value};
 use crate::params::{Params, Setting, SettingType};
 use crate::verdict::{Budget, Verdict, counted};
@@ -28,7 +28,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     let once = is_set(params, "duplicates", "forbidden");
     let excused = Cell::new(0);
     let judge_queue = |operations: &[Operation<'_>]| {
@@ -44,7 +44,7 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
 }
 
 /// Returns the number of acknowledged elements, and how many of them dequeues of unknown outcome must explain.
-fn of_queue(run: &PackedRun<'_>, operations: &[Operation<'_>], once: bool) -> Result<(u64, usize), Verdict> {
+fn of_queue(run: &Run<'_>, operations: &[Operation<'_>], once: bool) -> Result<(u64, usize), Verdict> {
     let key = operations[0].op.key();
     let enqueues = || operations.iter().filter_map(|call| Some((argument(call, "enqueue")?, call)));
     let put: FxHashMap<&Value, &Operation<'_>> = enqueues().collect();

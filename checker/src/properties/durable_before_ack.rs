@@ -13,7 +13,7 @@ use vocabulary::event::EventKind::{Ack, Boot, Commit, Fsync, Snapshot, Truncate}
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{PackedTrace, SnapshotState, TraceEvent, TraceEventKind};
 use crate::verdict::{Budget, Verdict};
@@ -28,7 +28,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut examined = 0;
     let mut disks = vec![Disk::default(); trace.nodes.len()];

@@ -3,7 +3,7 @@
 //! Reference: the workload `echo` of Maelstrom.
 
 use super::by_key::{answer, argument, judge_keys, violated};
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
 
@@ -17,7 +17,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     judge_keys(run, budget, "answered calls", &|operations| {
         let mut examined = 0;
         for call in operations {

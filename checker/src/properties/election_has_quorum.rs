@@ -15,7 +15,7 @@ use vocabulary::event::EventKinds;
 use super::configurations::VoterSets;
 use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
@@ -30,7 +30,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     // The voters of a candidate in a term, each with its event.
     let mut votes: FxHashMap<(TracedNode, u64), Vec<(TracedNode, usize)>> = FxHashMap::default();

@@ -12,7 +12,7 @@ use vocabulary::event::EventKind::Role;
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -27,7 +27,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut leaders: FxHashMap<u64, (TracedNode, usize)> = FxHashMap::default();
     let mut walk = Walk::new(trace, budget);

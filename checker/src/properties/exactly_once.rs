@@ -13,7 +13,7 @@
 use rustc_hash::FxHashMap;
 
 use super::sessions::{SessionIndex, saw};
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, Op, Operation, Value};
 use crate::linearizability::describe;
 use crate::model::change;
@@ -30,7 +30,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let sessions = match SessionIndex::new(run.history, budget) {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),

@@ -4,7 +4,7 @@
 
 mod kafka;
 
-use super::{PackedRun, PropertyKind, echoes, log_order, unique_ids};
+use super::{PropertyKind, Run, echoes, log_order, unique_ids};
 use crate::history::{EventBody, History, Op, Outcome, Recording, Reply, Value};
 use crate::params::{Param, Params};
 use crate::verdict::{Budget, Verdict};
@@ -64,7 +64,7 @@ impl RecordedExercise {
         let mut params = Params::default();
         params.0.extend(settings.map(|(name, word)| (name.to_owned(), Param::Text(word.to_owned()))));
         let check = |history: &Recording| {
-            let run = PackedRun::of_history(history, None);
+            let run = Run::of_history(history, None);
             match self {
                 Self::Kafka => log_order::judge_logs(&run, &params, kafka::send_start(recording), budget),
                 _ => (self.property().judge)(&run, &params, budget),

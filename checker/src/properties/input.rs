@@ -35,7 +35,7 @@ impl PropertyInput {
 
 /// One run, as recorded.
 #[derive(Clone, Copy, Debug)]
-pub struct PackedRun<'a> {
+pub struct Run<'a> {
     /// The calls and answers of the clients.
     pub history: &'a Recording,
     /// The position in the history of the first event of the final reads; `None` if there were none.
@@ -47,7 +47,7 @@ pub struct PackedRun<'a> {
     pub disturbances: &'a Disturbances,
 }
 
-impl<'a> PackedRun<'a> {
+impl<'a> Run<'a> {
     /// A run of which nothing but its history is known.
     pub fn of_history(history: &'a Recording, final_reads_from: Option<usize>) -> Self {
         static NO_TRACE: LazyLock<PackedTrace> = LazyLock::new(PackedTrace::default);

@@ -7,7 +7,7 @@
 mod lost;
 
 use super::by_key::undecided;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::formats::Specification;
 use crate::linearizability::{self, FailedCas};
 use crate::params::{Param, Params, Setting, SettingType};
@@ -30,7 +30,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     let level = match params.0.get("level") {
         Some(Param::Text(word)) => match Isolation::named(word) {
             Some(level) => level,
@@ -58,7 +58,7 @@ fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
 }
 
 /// The check `lost-commits` on transactions. It knows no level, so it assumes a weak one.
-pub(super) fn lost_commits(run: &PackedRun<'_>) -> Verdict {
+pub(super) fn lost_commits(run: &Run<'_>) -> Verdict {
     match Transactions::of(run.history) {
         Ok((all, objects)) => match lost::judge(run, &all, objects, Consistency::ReadCommitted.into()) {
             Ok(commits) => commits.verdict(),
@@ -69,7 +69,7 @@ pub(super) fn lost_commits(run: &PackedRun<'_>) -> Verdict {
 }
 
 fn anomalies(
-    run: &PackedRun<'_>,
+    run: &Run<'_>,
     all: &Transactions,
     objects: Objects,
     level: Isolation,

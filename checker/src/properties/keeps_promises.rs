@@ -13,7 +13,7 @@ use rustc_hash::FxHashSet;
 use vocabulary::event::{EventKind, EventKinds};
 
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{Boot, PackedTrace, TraceEvent, TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
@@ -34,7 +34,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut nodes = vec![Promises::default(); trace.nodes.len()];
     // The terms in which each node stood for election or led.

@@ -17,7 +17,7 @@ use vocabulary::event::{EventKind, EventKinds};
 use super::by_index::ByIndex;
 use super::input::LOG_EVENTS;
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::logs::{PackedLog, PackedSlot, Row};
 use crate::trace::{PackedTrace, TraceEvent, TraceEventKind, TracedEntry, TracedNode, TracedRole};
@@ -33,7 +33,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let committed = match Committed::new(trace, budget) {
         Ok(committed) => committed,

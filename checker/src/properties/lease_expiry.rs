@@ -26,7 +26,7 @@ use vocabulary::lease::{self, GRANT, Lease, RENEW};
 
 use self::returns::Returns;
 use super::by_key::{answer, is_set, precedes, violated};
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, Operation, Reply, Value};
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::sort;
@@ -96,12 +96,12 @@ impl LeaseViolation {
     }
 }
 
-fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     judge_leases(run, params, budget).verdict
 }
 
 /// Judges the leases of a run, and tells what it could not test.
-pub fn judge_leases(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> LeaseJudgement {
+pub fn judge_leases(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> LeaseJudgement {
     let decided = |verdict| LeaseJudgement { verdict, unchecked: Vec::new() };
     let duration = |setting, usual_ns| match params.0.get(setting) {
         Some(Param::Duration(ns)) => *ns,
@@ -253,7 +253,7 @@ struct LeaseCalls<'h> {
 
 impl<'h> LeaseCalls<'h> {
     /// The acknowledged leases. `Err` has the key of one that cannot be judged, because it is granted twice or other functions change it.
-    fn all(run: &PackedRun<'h>) -> impl Iterator<Item = Result<Self, Key>> {
+    fn all(run: &Run<'h>) -> impl Iterator<Item = Result<Self, Key>> {
         let mut keys: BTreeMap<&Key, Vec<Operation<'h>>> = BTreeMap::new();
         for call in run.history.operations().filter(|call| !call.failed()) {
             keys.entry(call.op.key()).or_default().push(call);
@@ -349,7 +349,7 @@ fn seconds(ns: u64) -> String {
 
 /// The periods in which the store is known to have been healthy, in the order of time. Each lies between two acknowledged grants, and
 /// has one in every half of a TTL.
-fn calm_periods(run: &PackedRun<'_>) -> Vec<Range<u64>> {
+fn calm_periods(run: &Run<'_>) -> Vec<Range<u64>> {
     let mut troubled = run.disturbances.periods.clone();
     troubled.extend(run.disturbances.first_clock_fault.map(|start| start..u64::MAX));
     let mut grants = Vec::new();

@@ -15,7 +15,7 @@ use vocabulary::event::EventKind::{Read, Role};
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::trace::{TraceEvent, TraceEventKind, TracedNode, TracedReadMode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -45,7 +45,7 @@ struct Answer {
     election: usize,
 }
 
-fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let slack = match params.0.get("slack") {
         Some(Param::Duration(ns)) => *ns,

@@ -9,7 +9,7 @@
 //! may take effect at any later time or never. Reference: Herlihy & Wing 1990.
 
 use super::lost_commits::{Durable, of_counters};
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::formats::Specification;
 use crate::linearizability::{self, FailedCas};
 use crate::params::{Param, Params, Setting, SettingType};
@@ -30,7 +30,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     let failed_cas = match params.0.get("failed-cas") {
         Some(Param::Text(word)) if word == "drop" => FailedCas::Drop,
         _ => FailedCas::Observe,

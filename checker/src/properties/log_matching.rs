@@ -14,7 +14,7 @@ use rustc_hash::FxHashMap;
 use super::by_index::ByIndex;
 use super::input::LOG_EVENTS;
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::logs::{PackedLog, Row};
 use crate::trace::{PackedTrace, Span, TraceEventKind, TracedEntry};
@@ -39,7 +39,7 @@ struct First {
     before: Option<(u64, usize)>,
 }
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut known = Known::default();
     let mut logs = vec![PackedLog::default(); trace.nodes.len()];

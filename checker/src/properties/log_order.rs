@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashMap;
 
 use super::by_key::{answer, is_set, precedes, undecided, violated};
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Operation, Outcome, Value, visible};
 use crate::params::{Params, Setting, SettingType};
 use crate::verdict::{Budget, Cause, Coverage, Verdict};
@@ -51,16 +51,11 @@ pub(super) enum SendStart {
     MayBeEarlier,
 }
 
-fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     judge_logs(run, params, SendStart::Recorded, budget)
 }
 
-pub(super) fn judge_logs(
-    run: &PackedRun<'_>,
-    params: &Params,
-    starts: SendStart,
-    budget: &Budget<'_>,
-) -> Verdict {
+pub(super) fn judge_logs(run: &Run<'_>, params: &Params, starts: SendStart, budget: &Budget<'_>) -> Verdict {
     let logs = match calls::by_log(run.history) {
         Ok(logs) => logs,
         Err(verdict) => return verdict,
@@ -85,7 +80,7 @@ pub(super) fn judge_logs(
 
 /// Judges one log, and returns the number of its messages.
 fn of_log(
-    run: &PackedRun<'_>,
+    run: &Run<'_>,
     params: &Params,
     starts: SendStart,
     name: &str,
@@ -105,7 +100,7 @@ fn of_log(
 }
 
 /// A store that answers no call of a function has not shown that the function works.
-fn never_answered(run: &PackedRun<'_>) -> Option<Verdict> {
+fn never_answered(run: &Run<'_>) -> Option<Verdict> {
     ["poll-keys", "commit-offsets", "list-offsets"].into_iter().find_map(|function| {
         let calls = || run.history.operations().filter(|call| call.op.name() == function);
         if calls().any(|call| call.reply().is_some()) {

@@ -23,7 +23,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use vocabulary::WRITE_ONCE_PREFIX;
 
 use super::by_key::is_set;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, Op, Recording, Value};
 use crate::linearizability::{self, Call, Contradiction, FailedCas, KeyResult, OPEN};
 use crate::model::Turn;
@@ -63,7 +63,7 @@ impl Durable {
     }
 }
 
-fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     let durable = Durable::of(params);
     let evidence = |reason: String| Verdict::Inconclusive(Cause::Evidence { reason });
     let Some(from) = run.final_reads_from else {
@@ -153,11 +153,7 @@ pub(super) struct Losses<'h> {
 }
 
 /// Judges each key as the check does, and goes on after a loss. A key that cannot be decided does not count.
-pub(super) fn count<'h>(
-    run: &PackedRun<'h>,
-    durable: Durable,
-    budget: &Budget<'_>,
-) -> Result<Losses<'h>, Cause> {
+pub(super) fn count<'h>(run: &Run<'h>, durable: Durable, budget: &Budget<'_>) -> Result<Losses<'h>, Cause> {
     let mut losses = Losses::default();
     let Some(from) = run.final_reads_from else { return Ok(losses) };
     for (key, calls) in linearizability::split_all(run.history.operations(), FailedCas::Drop) {
@@ -200,7 +196,7 @@ fn is_reverted(calls: &[Call<'_>], reads: &[Call<'_>]) -> bool {
     !reads.is_empty() && !reads.iter().any(|read| may_be_last(&updates, read))
 }
 
-fn is_final_read(run: &PackedRun<'_>, from: usize, call: &Call<'_>) -> bool {
+fn is_final_read(run: &Run<'_>, from: usize, call: &Call<'_>) -> bool {
     call.op.is_read() && run.history.operation(call.origin as usize).invoked.index >= from
 }
 

@@ -57,7 +57,7 @@ pub use anomalies::{Anomalies, StaleRead, count_anomalies, count_anomalies_with}
 pub(crate) use converges::judge_earlier_reads;
 pub use exercises::RecordedExercise;
 pub use harm::Harm;
-pub use input::{Disturbances, PackedRun, PropertyInput};
+pub use input::{Disturbances, PropertyInput, Run};
 pub use lease_expiry::{LeaseJudgement, LeaseViolation, judge_leases};
 
 use vocabulary::event::EventKinds;
@@ -79,7 +79,7 @@ pub struct PropertyKind {
     /// What a violation of it shows.
     pub shows: Harm,
     /// Judges a run with these settings. The memory of the run does not count against the budget.
-    pub judge: fn(&PackedRun<'_>, &Params, &Budget<'_>) -> Verdict,
+    pub judge: fn(&Run<'_>, &Params, &Budget<'_>) -> Verdict,
 }
 
 impl PropertyKind {

@@ -17,7 +17,7 @@
 use rustc_hash::FxHashMap;
 
 use super::sessions::SessionIndex;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, Operation, ProcessId, Reply, Value};
 use crate::linearizability::describe;
 use crate::model::{Turn, owner, token};
@@ -51,7 +51,7 @@ struct HolderCall {
     at: usize,
 }
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let sessions = match SessionIndex::new(run.history, budget) {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),

@@ -12,7 +12,7 @@
 use super::configurations::{TracedConfigurations, VoterSets, sort_nodes};
 use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::sort;
 use crate::trace::{ConfigState, PackedTrace, TraceEventKind, TracedNode};
@@ -31,7 +31,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 /// With more nodes than this not all sets of them are tried.
 const NODES_MAX: usize = 16;
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut examined = 0;
     let mut nodes = vec![TracedConfigurations::default(); trace.nodes.len()];

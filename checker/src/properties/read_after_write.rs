@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 
 use super::by_key::{Examined, count_in_keys, precedes, violated};
 use super::converges::{DataType, KeyCalls, Read, counter, elements, register};
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Operation, Value};
 use crate::linearizability::describe;
 use crate::params::Params;
@@ -26,7 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 
 const READ: &str = "a read";
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     match count_in_keys(run, budget, &judge_key) {
         Ok(examined) => Verdict::Holds(Coverage { examined, unit: "reads".to_owned(), power: None }),
         Err(verdict) => verdict,

@@ -13,7 +13,7 @@ use vocabulary::event::EventKind::{Boot, Role, Term};
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -28,7 +28,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     // The role of each node, the term in which it took it, and the event.
     let mut roles: FxHashMap<TracedNode, (TracedRole, u64, usize)> = FxHashMap::default();

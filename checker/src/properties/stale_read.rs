@@ -12,7 +12,7 @@
 //! Probabilistically Bounded Staleness, VLDB 2012.
 
 use super::sessions::SessionIndex;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::linearizability::describe;
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::verdict::{Budget, Coverage, Verdict};
@@ -32,7 +32,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     let max_age = match params.0.get("max-age") {
         Some(Param::Duration(ns)) => *ns,
         _ => 0,

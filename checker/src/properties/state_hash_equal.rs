@@ -14,7 +14,7 @@ use vocabulary::event::EventKind::State;
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::TraceEventKind;
 use crate::verdict::{Budget, Verdict};
@@ -29,7 +29,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut states: FxHashMap<u64, (u64, usize)> = FxHashMap::default();
     let mut compared = 0;

@@ -14,7 +14,7 @@ use vocabulary::event::EventKinds;
 
 use super::by_index::ByIndex;
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{PackedTrace, SnapshotState, TraceEventKind, TracedEntry, TracedNode};
 use crate::verdict::{Budget, Verdict};
@@ -38,7 +38,7 @@ struct Applied {
     position: usize,
 }
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut applied: ByIndex<Applied> = ByIndex::default();
     // The term of the last entry of each node's snapshots. Those of uncommitted entries do no harm until they are used.

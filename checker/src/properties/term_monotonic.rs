@@ -15,7 +15,7 @@ use vocabulary::event::EventKind::{Ack, Boot, Fsync, Role, Term, Vote};
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{Harm, PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -40,7 +40,7 @@ struct Seen {
     boot: Option<usize>,
 }
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut nodes: FxHashMap<TracedNode, Seen> = FxHashMap::default();
     let mut walk = Walk::new(trace, budget);

@@ -76,7 +76,7 @@ fn judge_run(name: &str, history: &History, final_reads_from: Option<usize>, tra
             .collect(),
     );
     let (history, trace) = (packed(history.clone()), PackedTrace::of(trace));
-    let run = PackedRun { trace: &trace, ..PackedRun::of_history(&history, final_reads_from) };
+    let run = Run { trace: &trace, ..Run::of_history(&history, final_reads_from) };
     let verdict = (kind.judge)(&run, &params, &BUDGET);
     println!("{}", render(name, &verdict));
     verdict
@@ -110,7 +110,7 @@ fn in_turn(check: &str, calls: &str, read: &dyn Fn(&str) -> Turn) -> Verdict {
     let words: Vec<&str> = check.split(' ').collect();
     let params = words[1..].chunks(2).map(|pair| (pair[0].to_owned(), Param::Text(pair[1].to_owned())));
     let history = packed(history);
-    let run = PackedRun::of_history(&history, final_reads_from);
+    let run = Run::of_history(&history, final_reads_from);
     (find(words[0]).unwrap().judge)(&run, &Params(params.collect()), &BUDGET)
 }
 

@@ -4,7 +4,7 @@
 //! stronger level keep the total. Reference: the workload `bank` of Jepsen.
 
 use super::by_key::{answer, items, judge_keys, undecided, violated};
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::Value;
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
@@ -19,7 +19,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     judge_keys(run, budget, "reads that show a transfer", &|operations| {
         let mut examined = 0;
         for read in operations.iter().filter(|call| call.op.name() == "balances") {

@@ -5,7 +5,7 @@
 use rustc_hash::FxHashMap;
 
 use super::by_key::{answer, judge_keys, violated};
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
 
@@ -19,7 +19,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     judge_keys(run, budget, "ids", &|operations| {
         let mut given = FxHashMap::default();
         for call in operations.iter().filter(|call| call.op.name() == "generate") {

@@ -11,7 +11,7 @@
 use std::collections::BTreeMap;
 
 use super::by_key::{Examined, answer, argument, items, judge_keys, undecided, violated};
-use super::{Harm, PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Operation, Value};
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
@@ -26,7 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     judge_keys(run, budget, "events", &judge_key)
 }
 

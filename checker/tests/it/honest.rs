@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use checker::history::{Event, EventBody, History, Key, Op, Outcome, ProcessId, Recording, Reply, Value};
 use checker::params::Params;
-use checker::properties::{self, PackedRun};
+use checker::properties::{self, Run};
 use checker::verdict::{Budget, Verdict};
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{Rng, SeedableRng};
@@ -175,7 +175,7 @@ impl World {
 
 fn judge(name: &str, history: &History, from: usize) -> Verdict {
     let history = Recording::new(history.clone()).unwrap();
-    let run = PackedRun::of_history(&history, Some(from));
+    let run = Run::of_history(&history, Some(from));
     let budget = Budget { expired: &|| false, memory_bytes: 1 << 28 };
     (properties::find(name).unwrap().judge)(&run, &Params::default(), &budget)
 }

@@ -6,7 +6,7 @@
 use std::time::{Duration, Instant};
 
 use checker::properties::names::{ISOLATION, LOST_COMMITS};
-use checker::properties::{self, PackedRun, PropertyInput};
+use checker::properties::{self, PropertyInput, Run};
 use checker::trace::PackedTrace;
 use checker::verdict::{Budget, Cause, Verdict};
 use rundir::layout::RunDir;
@@ -85,7 +85,7 @@ pub fn shows_loss(suite: &Suite, dir: &RunDir, from: usize) -> Option<bool> {
         return None;
     }
     let history = super::history_of(dir);
-    let run = PackedRun::of_history(&history, Some(from));
+    let run = Run::of_history(&history, Some(from));
     let begun = Instant::now();
     let budget =
         Budget { expired: &|| begun.elapsed() > TIMEOUT, memory_bytes: JudgeLimits::default().memory };
@@ -123,7 +123,7 @@ fn property(
         let verdict = undecided(format!("this raftcheck knows no property called {}", check.check));
         return timed(check, suite, begun, verdict);
     };
-    let run = PackedRun {
+    let run = Run {
         history: &recorded.history,
         final_reads_from: recorded.final_reads_from(),
         trace,

@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use checker::history::{Key, Operation, Outcome};
-use checker::properties::{Anomalies, PackedRun, count_anomalies_with};
+use checker::properties::{Anomalies, Run, count_anomalies_with};
 use checker::verdict::Budget;
 use rundir::Nanos;
 use suite::{ProgressKind, Suite};
@@ -20,7 +20,7 @@ impl RecordedRun {
         if self.history_spent.is_some() || self.damage.is_some() {
             return None;
         }
-        let run = PackedRun::of_history(&self.history, self.final_reads_from());
+        let run = Run::of_history(&self.history, self.final_reads_from());
         let begun = Instant::now();
         let expired = || begun.elapsed() > COUNTING_TIMEOUT;
         let budget = Budget { expired: &expired, memory_bytes: JudgeLimits::default().memory };

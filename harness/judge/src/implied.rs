@@ -99,7 +99,7 @@ fn holds(implication: Implication, name: &str, suite: &Suite) -> bool {
 #[cfg(test)]
 mod tests {
     use checker::history::{Event, EventBody, History, Key, Op, Outcome, ProcessId, Recording, Reply, Value};
-    use checker::properties::{self, PackedRun};
+    use checker::properties::{self, Run};
     use checker::verdict::{Budget, Counterexample, Coverage, Verdict};
     use rand::{RngExt, SeedableRng};
     use rand_chacha::ChaCha8Rng;
@@ -223,7 +223,7 @@ mod tests {
         for seed in testkit::seeds(testkit::quick_or_full(200, 4000)) {
             let (history, from) = history(&mut ChaCha8Rng::seed_from_u64(seed));
             let history = Recording::new(history).unwrap();
-            let run = PackedRun::of_history(&history, Some(from));
+            let run = Run::of_history(&history, Some(from));
             let judge = |name: &str| {
                 let kind = properties::find(name).expect(name);
                 let budget = Budget { expired: &|| false, memory_bytes: 1 << 26 };

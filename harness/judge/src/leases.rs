@@ -1,7 +1,7 @@
 //! Tells `lease-expiry` what a history does not show: the faults of the run, and its changes of the leader.
 
 use checker::properties::names::LEASE_EXPIRY;
-use checker::properties::{self, Disturbances, PackedRun};
+use checker::properties::{self, Disturbances, Run};
 use checker::verdict::Budget;
 use rundir::Phase;
 use stores::facts::Consistency;
@@ -15,7 +15,7 @@ pub(super) fn unchecked(suite: &Suite, recorded: &RecordedRun) -> Vec<String> {
     let budget = Budget { expired: &|| false, memory_bytes: JudgeLimits::default().memory };
     let checks = suite.checks.iter().filter(|used| used.check == LEASE_EXPIRY);
     let disturbances = &disturbances(suite, recorded);
-    let run = PackedRun { disturbances, ..PackedRun::of_history(&recorded.history, None) };
+    let run = Run { disturbances, ..Run::of_history(&recorded.history, None) };
     checks.flat_map(|check| properties::judge_leases(&run, &check.settings, &budget).unchecked).collect()
 }
 

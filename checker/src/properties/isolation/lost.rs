@@ -6,7 +6,7 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::properties::PackedRun;
+use crate::properties::Run;
 use crate::properties::by_key::{undecided, violated};
 use crate::transactions::{
     Consistency, Element, Fate, Isolation, MicroOp, Objects, Transaction, Transactions,
@@ -59,7 +59,7 @@ impl Kept {
 
 /// Compares the commits with the final reads. The error is the violation.
 pub(super) fn judge(
-    run: &PackedRun<'_>,
+    run: &Run<'_>,
     all: &Transactions,
     objects: Objects,
     level: Isolation,
@@ -125,7 +125,7 @@ struct Commits<'r> {
 }
 
 impl<'r> Commits<'r> {
-    fn new(run: &PackedRun<'r>, all: &'r Transactions, objects: Objects, level: Isolation) -> Self {
+    fn new(run: &Run<'r>, all: &'r Transactions, objects: Objects, level: Isolation) -> Self {
         let mut writers = vec![None; all.elements.len()];
         for (number, transaction) in all.list.iter().enumerate() {
             updates(transaction).for_each(|element| writers[element.0 as usize] = Some(number));

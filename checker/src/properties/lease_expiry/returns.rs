@@ -11,7 +11,7 @@ use vocabulary::lease::{self, GRANT};
 use super::{LeaseCalls, answered_at, finds_it_gone, finds_the_key, seconds};
 use crate::history::{Key, Operation};
 use crate::properties::by_key::{precedes, violated};
-use crate::properties::{Disturbances, PackedRun};
+use crate::properties::{Disturbances, Run};
 use crate::verdict::Verdict;
 
 pub(super) struct Returns<'h> {
@@ -26,7 +26,7 @@ pub(super) struct Returns<'h> {
 }
 
 impl<'h> Returns<'h> {
-    pub(super) fn new(run: &PackedRun<'h>) -> Self {
+    pub(super) fn new(run: &Run<'h>) -> Self {
         let mut grants: BTreeMap<_, Vec<_>> = BTreeMap::new();
         for call in
             run.history.operations().filter(|call| call.op.name() == GRANT && call.acknowledged().is_some())

@@ -53,7 +53,7 @@ fn judged_at(nodes: &[&str], calls: &[Call], params: &Params, disturbances: &Dis
     }
     events.sort_by_key(|event| event.time);
     let history = Recording::new(History { events }).unwrap();
-    let run = PackedRun { disturbances, ..PackedRun::of_history(&history, None) };
+    let run = Run { disturbances, ..Run::of_history(&history, None) };
     judge_leases(&run, params, &Budget { expired: &|| false, memory_bytes: 1 << 20 })
 }
 

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use super::super::PackedRun;
+use super::super::Run;
 use super::super::by_key::{is_final, is_set, precedes, undecided, violated};
 use super::calls::{LogCalls, Poll};
 use super::{Log, Shown};
@@ -33,12 +33,7 @@ impl Tail {
         named.map_or(Self::Complete, |(_, tail)| tail)
     }
 
-    pub(super) fn judge(
-        self,
-        run: &PackedRun<'_>,
-        calls: &LogCalls<'_>,
-        log: &Log<'_>,
-    ) -> Result<(), Verdict> {
+    pub(super) fn judge(self, run: &Run<'_>, calls: &LogCalls<'_>, log: &Log<'_>) -> Result<(), Verdict> {
         if log.messages.is_empty() {
             return Ok(());
         }

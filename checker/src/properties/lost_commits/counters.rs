@@ -2,13 +2,13 @@
 
 use super::Durable;
 use crate::history::{Operation, Value};
-use crate::properties::PackedRun;
+use crate::properties::Run;
 use crate::properties::by_key::{answer, argument, is_final, judge_keys, precedes, undecided, violated};
 use crate::properties::converges::Increments;
 use crate::verdict::{Budget, Verdict};
 
 /// Violated if every final read of a counter lacks updates that were acknowledged, or that an earlier read saw.
-pub(in crate::properties) fn judge(run: &PackedRun<'_>, durable: Durable, budget: &Budget<'_>) -> Verdict {
+pub(in crate::properties) fn judge(run: &Run<'_>, durable: Durable, budget: &Budget<'_>) -> Verdict {
     judge_keys(run, budget, "acknowledged updates", &|calls| {
         let acknowledged =
             calls.iter().filter(|call| amount(call).is_some() && call.reply().is_some()).count();

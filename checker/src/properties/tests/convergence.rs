@@ -33,8 +33,7 @@ fn on(calls: &str) -> Verdict {
         }
     }
     let history = packed(history);
-    let run =
-        PackedRun { convergence_ns: Some(3 * SECOND), ..PackedRun::of_history(&history, final_reads_from) };
+    let run = Run { convergence_ns: Some(3 * SECOND), ..Run::of_history(&history, final_reads_from) };
     (find("converges").unwrap().judge)(&run, &Params::default(), &BUDGET)
 }
 

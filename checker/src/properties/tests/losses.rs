@@ -159,7 +159,7 @@ fn nodes_that_commit_by_themselves_need_not_agree() {
 fn anomalies(lines: &str) -> Anomalies {
     let (history, final_reads_from) = history(lines);
     let recording = Recording::new(history).unwrap();
-    let run = PackedRun::of_history(&recording, final_reads_from);
+    let run = Run::of_history(&recording, final_reads_from);
     count_anomalies(&run, &BUDGET).unwrap()
 }
 

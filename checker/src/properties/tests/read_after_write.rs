@@ -13,7 +13,7 @@ fn lost_commits(updates: &str, lines: &str) -> Verdict {
     let history = history(lines);
     let final_reads_from = Some(history.events.len() - 2);
     let history = packed(history);
-    let run = PackedRun::of_history(&history, final_reads_from);
+    let run = Run::of_history(&history, final_reads_from);
     let params = Params([("updates".to_owned(), Param::Text(updates.to_owned()))].into());
     (find("lost-commits").unwrap().judge)(&run, &params, &BUDGET)
 }

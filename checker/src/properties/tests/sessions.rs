@@ -71,7 +71,7 @@ fn a_stale_read_has_an_age() {
             Params(std::iter::once(("max-age".to_owned(), Param::Duration(ms * 1_000_000))).collect());
         let budget = Budget { expired: &never, memory_bytes: 1 << 30 };
         let history = packed(history(STALE));
-        let run = PackedRun::of_history(&history, None);
+        let run = Run::of_history(&history, None);
         (find("stale-read").unwrap().judge)(&run, &params, &budget)
     };
     assert_holds(&bounded(50));

@@ -3,7 +3,7 @@
 use checker::history::padding::{self, Padded};
 use checker::history::{Key, Op, Outcome, ProcessId, Recorder, Recording, Reply, Value};
 use checker::params::Params;
-use checker::properties::{self, PackedRun};
+use checker::properties::{self, Run};
 use checker::verdict::{Budget, Counterexample, Verdict};
 
 use super::{MissedUpdate, in_chinese, restate_in, with_client_names};
@@ -44,7 +44,7 @@ fn history(calls: &str) -> Recording {
 
 /// What a check finds, if the last `final_reads` calls are final reads.
 fn found(check: &str, history: &Recording, final_reads: usize) -> Counterexample {
-    let run = PackedRun::of_history(history, Some(2 * (history.len() - final_reads)));
+    let run = Run::of_history(history, Some(2 * (history.len() - final_reads)));
     let budget = Budget { expired: &|| false, memory_bytes: 1 << 24 };
     match (properties::find(check).unwrap().judge)(&run, &Params::default(), &budget) {
         Verdict::Violated(found) => found,
