@@ -10,10 +10,12 @@
 //! the node.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::{EventKind, EventKinds};
 
 use super::by_index::ByIndex;
+use super::input::LOG_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::logs::Row;
 use crate::trace::{Commit, PackedTrace, SnapshotState, TraceEventKind, TracedEntry, TracedNode};
@@ -24,12 +26,12 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node's commit index never falls while it runs, and its applied entries never change.",
     example: "checks: [commit-monotonic]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(LOG_EVENTS.and(EventKinds::of(&[EventKind::Commit, EventKind::Apply]))),
+    shows: Harm::DivergedState,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     // The highest commit since the node's start.
     let mut highest: FxHashMap<TracedNode, (u64, usize)> = FxHashMap::default();

@@ -9,8 +9,11 @@
 //! acknowledgement, or the commit that counts the leader itself, and the last sync before it. Reference: Ongaro & Ousterhout,
 //! figure 2 (persistent state is updated on stable storage before responding to RPCs).
 
+use vocabulary::event::EventKind::{Ack, Boot, Commit, Fsync, Snapshot, Truncate};
+use vocabulary::event::EventKinds;
+
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{PackedTrace, SnapshotState, TraceEvent, TraceEventKind};
 use crate::verdict::{Budget, Verdict};
@@ -20,12 +23,12 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "An entry is durable on a node before the node acknowledges it, or counts its own copy as the leader.",
     example: "checks: [durable-before-ack]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Boot, Ack, Commit, Fsync, Truncate, Snapshot])),
+    shows: Harm::BrokenRule,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut examined = 0;
     let mut disks = vec![Disk::default(); trace.nodes.len()];

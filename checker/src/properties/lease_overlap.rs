@@ -11,9 +11,11 @@
 //! a violation sees the election and the two answers. Reference: Ongaro's thesis, section 6.4.1.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Read, Role};
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::trace::{TraceEvent, TraceEventKind, TracedNode, TracedReadMode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -28,9 +30,9 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         default: Some("100ms"),
         doc: "How far apart the two answers must be to count as a violation.",
     }],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Role, Read])),
+    shows: Harm::BrokenRule,
+    judge,
 };
 
 const SLACK_NS: u64 = 100_000_000;
@@ -43,7 +45,7 @@ struct Answer {
     election: usize,
 }
 
-fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let slack = match params.0.get("slack") {
         Some(Param::Duration(ns)) => *ns,

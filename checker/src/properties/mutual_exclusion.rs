@@ -17,7 +17,7 @@
 use rustc_hash::FxHashMap;
 
 use super::sessions::SessionIndex;
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, Operation, ProcessId, Reply, Value};
 use crate::linearizability::describe;
 use crate::model::{Turn, owner, token};
@@ -31,8 +31,8 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [mutual-exclusion]",
     settings: &[],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    shows: Harm::WrongAnswer,
+    judge,
 };
 
 /// A lock that was given to somebody.
@@ -51,7 +51,7 @@ struct HolderCall {
     at: usize,
 }
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let sessions = match SessionIndex::new(run.history, budget) {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),

@@ -10,8 +10,9 @@
 //! Ousterhout, section 6.
 
 use super::configurations::{TracedConfigurations, VoterSets, sort_nodes};
+use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::sort;
 use crate::trace::{ConfigState, PackedTrace, TraceEventKind, TracedNode};
@@ -22,15 +23,15 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "Any majority of a configuration shares a node with any majority of the one before it.",
     example: "checks: [quorum-overlap]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(CONFIGURATION_EVENTS),
+    shows: Harm::BrokenRule,
+    judge,
 };
 
 /// With more nodes than this not all sets of them are tried.
 const NODES_MAX: usize = 16;
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut examined = 0;
     let mut nodes = vec![TracedConfigurations::default(); trace.nodes.len()];

@@ -9,9 +9,11 @@
 //! sees the two events. Reference: Ongaro & Ousterhout, figure 4; thesis, section 9.6 for pre-candidates.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Boot, Role, Term};
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -21,12 +23,12 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node changes its role only as Raft allows.",
     example: "checks: [role-transitions]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Boot, Role, Term])),
+    shows: Harm::BrokenRule,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     // The role of each node, the term in which it took it, and the event.
     let mut roles: FxHashMap<TracedNode, (TracedRole, u64, usize)> = FxHashMap::default();

@@ -8,9 +8,11 @@
 //! same vote again is allowed. Reference: Ongaro & Ousterhout, section 5.2.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Boot, Vote};
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode};
 use crate::verdict::{Budget, Verdict};
@@ -20,12 +22,12 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node votes for at most one candidate in a term, also across restarts.",
     example: "checks: [vote-once]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Boot, Vote])),
+    shows: Harm::BrokenRule,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut votes: FxHashMap<(TracedNode, u64), (TracedNode, usize)> = FxHashMap::default();
     let mut boots: FxHashMap<TracedNode, usize> = FxHashMap::default();

@@ -3,8 +3,7 @@
 use checker::history::padding::{self, Padded};
 use checker::history::{Key, Op, Outcome, ProcessId, Recorder, Recording, Reply, Value};
 use checker::params::Params;
-use checker::properties::{self, PackedRun};
-use checker::trace::PackedTrace;
+use checker::properties::{self, Run};
 use checker::verdict::{Budget, Counterexample, Verdict, ViolationKind};
 
 use super::{client_name, completed, in_chinese, restate_in};
@@ -46,10 +45,9 @@ fn history(calls: &str) -> Recording {
 
 /// What a check finds, if the last `final_reads` calls are final reads.
 fn found(check: &str, history: &Recording, final_reads: usize) -> Counterexample {
-    let trace = PackedTrace::default();
-    let run = PackedRun { history, final_reads_from: Some(2 * (history.len() - final_reads)), trace: &trace };
+    let run = Run::of_history(history, Some(2 * (history.len() - final_reads)));
     let budget = Budget { expired: &|| false, memory_bytes: 1 << 24 };
-    match (properties::find(check).unwrap().judge_packed)(&run, &Params::default(), &budget) {
+    match (properties::find(check).unwrap().judge)(&run, &Params::default(), &budget) {
         Verdict::Violated(found) => found,
         other => panic!("{other:?}"),
     }

@@ -67,7 +67,8 @@ fn put(text: &mut String, sketch: &Sketch, bar: &OperationBar, entry: &ProofEntr
             to - from
         ),
     };
-    let node = entry.node().filter(|node| to - from >= 6.0 + 3.0 * node.chars().count() as f64);
+    let node = entry.actor.caller().and_then(|caller| caller.node.as_deref());
+    let node = node.filter(|node| to - from >= 6.0 + 3.0 * node.chars().count() as f64);
     let _ = write!(
         text,
         "<text class=\"letter\" x=\"{:.2}%\" y=\"{}\" text-anchor=\"middle\">{}<tspan class=\"via\">{}</tspan></text>",
