@@ -17,7 +17,7 @@ use vocabulary::event::{EventKind, EventKinds};
 use super::configurations::{TracedConfigurations, VoterSets};
 use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{Commit, PackedTrace, TraceEvent, TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
@@ -33,6 +33,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         EventKind::Commit,
     ]))),
     shows: Harm::BrokenRule,
+    applies: Applies::Usually,
     judge,
 };
 

@@ -15,7 +15,7 @@ use vocabulary::event::{EventKind, EventKinds};
 use super::by_index::ByIndex;
 use super::input::LOG_EVENTS;
 use super::walk::Walk;
-use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::logs::Row;
 use crate::trace::{Commit, PackedTrace, SnapshotState, TraceEventKind, TracedEntry, TracedNode};
@@ -28,6 +28,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::Trace(LOG_EVENTS.and(EventKinds::of(&[EventKind::Commit, EventKind::Apply]))),
     shows: Harm::DivergedState,
+    applies: Applies::Usually,
     judge,
 };
 

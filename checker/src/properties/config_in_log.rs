@@ -13,7 +13,7 @@ use vocabulary::event::EventKinds;
 
 use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{ConfigState, SnapshotState, TraceEventKind};
 use crate::verdict::{Budget, Verdict};
@@ -25,6 +25,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::Trace(CONFIGURATION_EVENTS.and(EventKinds::of(&[Append, Truncate]))),
     shows: Harm::BrokenRule,
+    applies: Applies::OnlyIfNamed,
     judge,
 };
 

@@ -13,7 +13,7 @@ use rustc_hash::FxHashSet;
 use vocabulary::WRITE_ONCE_PREFIX;
 
 use super::by_key::{Examined, answer, is_final, judge_keys, undecided};
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Op, Operation, Recording, Value, visible};
 use crate::model::change;
 use crate::params::Params;
@@ -27,6 +27,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::HistoryAndFinalReads,
     shows: Harm::DivergedReplicas,
+    applies: Applies::WithItsWorkload,
     judge,
 };
 

@@ -8,7 +8,7 @@ use std::cell::Cell;
 use rustc_hash::FxHashMap;
 
 use super::by_key::{answer, argument, is_final, is_set, judge_keys, precedes, undecided, violated};
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Operation, Value};
 use crate::params::{Params, Setting, SettingType};
 use crate::verdict::{Budget, Verdict, counted};
@@ -25,6 +25,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     }],
     needs: PropertyInput::HistoryAndFinalReads,
     shows: Harm::WrongAnswer,
+    applies: Applies::WithItsWorkload,
     judge,
 };
 

@@ -13,7 +13,7 @@ use vocabulary::event::EventKind::{Ack, Boot, Commit, Fsync, Snapshot, Truncate}
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{PackedTrace, SnapshotState, TraceEvent, TraceEventKind};
 use crate::verdict::{Budget, Verdict};
@@ -25,6 +25,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::Trace(EventKinds::of(&[Boot, Ack, Commit, Fsync, Truncate, Snapshot])),
     shows: Harm::BrokenRule,
+    applies: Applies::Usually,
     judge,
 };
 

@@ -3,7 +3,7 @@
 //! Reference: the workload `echo` of Maelstrom.
 
 use super::by_key::{answer, argument, judge_keys, violated};
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
 
@@ -14,6 +14,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::History,
     shows: Harm::WrongAnswer,
+    applies: Applies::WithItsWorkload,
     judge,
 };
 

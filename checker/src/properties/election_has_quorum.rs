@@ -15,7 +15,7 @@ use vocabulary::event::EventKinds;
 use super::configurations::VoterSets;
 use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
@@ -27,6 +27,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::Trace(CONFIGURATION_EVENTS.and(EventKinds::of(&[Role, Vote]))),
     shows: Harm::BrokenRule,
+    applies: Applies::OnlyIfNamed,
     judge,
 };
 

@@ -13,7 +13,7 @@
 use rustc_hash::FxHashMap;
 
 use super::sessions::{SessionIndex, saw};
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, Op, Operation, Value};
 use crate::linearizability::describe;
 use crate::model::change;
@@ -27,6 +27,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::History,
     shows: Harm::DuplicateUpdate,
+    applies: Applies::Usually,
     judge,
 };
 

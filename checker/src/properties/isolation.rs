@@ -7,7 +7,7 @@
 mod lost;
 
 use super::by_key::undecided;
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::formats::Specification;
 use crate::linearizability::{self, FailedCas};
 use crate::params::{Param, Params, Setting, SettingType};
@@ -27,6 +27,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     }],
     needs: PropertyInput::History,
     shows: Harm::WrongAnswer,
+    applies: Applies::WithItsWorkload,
     judge,
 };
 

@@ -13,7 +13,7 @@ use rustc_hash::FxHashSet;
 use vocabulary::event::{EventKind, EventKinds};
 
 use super::walk::Walk;
-use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{Boot, PackedTrace, TraceEvent, TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
@@ -31,6 +31,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         EventKind::Truncate,
     ])),
     shows: Harm::BrokenRule,
+    applies: Applies::OnlyIfNamed,
     judge,
 };
 

@@ -26,7 +26,7 @@ use vocabulary::lease::{self, GRANT, Lease, RENEW};
 
 use self::returns::Returns;
 use super::by_key::{answer, is_set, precedes, violated};
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, Operation, Reply, Value};
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::sort;
@@ -58,6 +58,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     ],
     needs: PropertyInput::History,
     shows: Harm::WrongAnswer,
+    applies: Applies::WithItsWorkload,
     judge,
 };
 

@@ -15,7 +15,7 @@ use vocabulary::event::EventKind::{Read, Role};
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::trace::{TraceEvent, TraceEventKind, TracedNode, TracedReadMode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -32,6 +32,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     }],
     needs: PropertyInput::Trace(EventKinds::of(&[Role, Read])),
     shows: Harm::BrokenRule,
+    applies: Applies::Usually,
     judge,
 };
 

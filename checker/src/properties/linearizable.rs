@@ -9,7 +9,7 @@
 //! may take effect at any later time or never. Reference: Herlihy & Wing 1990.
 
 use super::lost_commits::{Durable, of_counters};
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::formats::Specification;
 use crate::linearizability::{self, FailedCas};
 use crate::params::{Param, Params, Setting, SettingType};
@@ -27,6 +27,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     }],
     needs: PropertyInput::History,
     shows: Harm::WrongValue,
+    applies: Applies::BeyondReadAfterWrite,
     judge,
 };
 

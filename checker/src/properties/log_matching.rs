@@ -14,7 +14,7 @@ use rustc_hash::FxHashMap;
 use super::by_index::ByIndex;
 use super::input::LOG_EVENTS;
 use super::walk::Walk;
-use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::logs::{PackedLog, Row};
 use crate::trace::{PackedTrace, Span, TraceEventKind, TracedEntry};
@@ -27,6 +27,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::Trace(LOG_EVENTS),
     shows: Harm::BrokenRule,
+    applies: Applies::Usually,
     judge,
 };
 

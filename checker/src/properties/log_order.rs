@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use rustc_hash::FxHashMap;
 
 use super::by_key::{answer, is_set, precedes, undecided, violated};
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Operation, Outcome, Value, visible};
 use crate::params::{Params, Setting, SettingType};
 use crate::verdict::{Budget, Cause, Coverage, Verdict};
@@ -40,6 +40,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     ],
     needs: PropertyInput::HistoryAndFinalReads,
     shows: Harm::WrongAnswer,
+    applies: Applies::WithItsWorkload,
     judge,
 };
 

@@ -23,7 +23,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use vocabulary::WRITE_ONCE_PREFIX;
 
 use super::by_key::is_set;
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, Op, Recording, Value};
 use crate::linearizability::{self, Call, Contradiction, FailedCas, KeyResult, OPEN};
 use crate::model::Turn;
@@ -45,6 +45,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     }],
     needs: PropertyInput::HistoryAndFinalReads,
     shows: Harm::LostWrite,
+    applies: Applies::Usually,
     judge,
 };
 

@@ -5,6 +5,7 @@
 //! trace does not show is never guessed.
 
 mod anomalies;
+mod applies;
 mod by_index;
 mod by_key;
 mod commit_has_quorum;
@@ -54,6 +55,7 @@ mod watch_order;
 mod tests;
 
 pub use anomalies::{Anomalies, StaleRead, count_anomalies, count_anomalies_with};
+pub use applies::Applies;
 pub(crate) use converges::judge_earlier_reads;
 pub use exercises::RecordedExercise;
 pub use harm::Harm;
@@ -78,6 +80,7 @@ pub struct PropertyKind {
     pub needs: PropertyInput,
     /// What a violation of it shows.
     pub shows: Harm,
+    pub applies: Applies,
     /// Judges a run with these settings. The memory of the run does not count against the budget.
     pub judge: fn(&Run<'_>, &Params, &Budget<'_>) -> Verdict,
 }

@@ -17,7 +17,7 @@
 use rustc_hash::FxHashMap;
 
 use super::sessions::SessionIndex;
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, Operation, ProcessId, Reply, Value};
 use crate::linearizability::describe;
 use crate::model::{Turn, owner, token};
@@ -32,6 +32,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::History,
     shows: Harm::WrongAnswer,
+    applies: Applies::Usually,
     judge,
 };
 

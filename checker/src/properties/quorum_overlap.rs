@@ -12,7 +12,7 @@
 use super::configurations::{TracedConfigurations, VoterSets, sort_nodes};
 use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::sort;
 use crate::trace::{ConfigState, PackedTrace, TraceEventKind, TracedNode};
@@ -25,6 +25,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::Trace(CONFIGURATION_EVENTS),
     shows: Harm::BrokenRule,
+    applies: Applies::Usually,
     judge,
 };
 

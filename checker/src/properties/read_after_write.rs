@@ -8,7 +8,7 @@ use rustc_hash::FxHashMap;
 
 use super::by_key::{Examined, count_in_keys, precedes, violated};
 use super::converges::{DataType, KeyCalls, Read, counter, elements, register};
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Operation, Value};
 use crate::linearizability::describe;
 use crate::params::Params;
@@ -21,6 +21,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::History,
     shows: Harm::WrongValue,
+    applies: Applies::Usually,
     judge,
 };
 

@@ -11,7 +11,7 @@
 use rustc_hash::FxHashMap;
 
 use super::sessions::{SessionIndex, changes, saw};
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, ProcessId};
 use crate::linearizability::describe;
 use crate::params::Params;
@@ -24,6 +24,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::History,
     shows: Harm::StaleRead,
+    applies: Applies::Usually,
     judge,
 };
 

@@ -12,7 +12,7 @@
 //! Probabilistically Bounded Staleness, VLDB 2012.
 
 use super::sessions::SessionIndex;
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::linearizability::describe;
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::verdict::{Budget, Coverage, Verdict};
@@ -29,6 +29,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     }],
     needs: PropertyInput::History,
     shows: Harm::StaleRead,
+    applies: Applies::Usually,
     judge,
 };
 

@@ -14,7 +14,7 @@ use vocabulary::event::EventKinds;
 
 use super::by_index::ByIndex;
 use super::walk::Walk;
-use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{PackedTrace, SnapshotState, TraceEventKind, TracedEntry, TracedNode};
 use crate::verdict::{Budget, Verdict};
@@ -26,6 +26,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::Trace(EventKinds::of(&[Boot, Apply, Snapshot])),
     shows: Harm::DivergedState,
+    applies: Applies::Usually,
     judge,
 };
 

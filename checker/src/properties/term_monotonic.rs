@@ -15,7 +15,7 @@ use vocabulary::event::EventKind::{Ack, Boot, Fsync, Role, Term, Vote};
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -27,6 +27,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::Trace(EventKinds::of(&[Boot, Role, Term, Vote, Ack, Fsync])),
     shows: Harm::BrokenRule,
+    applies: Applies::Usually,
     judge,
 };
 

@@ -4,7 +4,7 @@
 //! stronger level keep the total. Reference: the workload `bank` of Jepsen.
 
 use super::by_key::{answer, items, judge_keys, undecided, violated};
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::Value;
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
@@ -16,6 +16,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::History,
     shows: Harm::WrongAnswer,
+    applies: Applies::WithItsWorkload,
     judge,
 };
 

@@ -12,7 +12,7 @@ use vocabulary::event::EventKind::{Boot, Vote};
 use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode};
 use crate::verdict::{Budget, Verdict};
@@ -24,6 +24,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::Trace(EventKinds::of(&[Boot, Vote])),
     shows: Harm::BrokenRule,
+    applies: Applies::Usually,
     judge,
 };
 

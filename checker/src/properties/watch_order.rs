@@ -11,7 +11,7 @@
 use std::collections::BTreeMap;
 
 use super::by_key::{Examined, answer, argument, items, judge_keys, undecided, violated};
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Operation, Value};
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
@@ -23,6 +23,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     settings: &[],
     needs: PropertyInput::History,
     shows: Harm::WrongAnswer,
+    applies: Applies::WithItsWorkload,
     judge,
 };
 

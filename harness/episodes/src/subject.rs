@@ -4,11 +4,12 @@ use std::path::Path;
 use std::sync::Arc;
 
 use checker::params::Params;
+use checker::properties::Applies;
 use events::EventKinds;
 use events::moment::Moment;
 use stores::search::{SearchProfile, Timers};
 use stores::system::{NodeId, StoreFacts};
-use suite::{CheckUse, ProgramUse, STRICT_CHECKS, Suite, SystemUse, Vocabulary};
+use suite::{CheckUse, ProgramUse, Suite, SystemUse, Vocabulary};
 use tempfile::TempDir;
 use util::exit::Failure;
 use util::suggest::one_of;
@@ -155,8 +156,8 @@ impl Subject {
         let has_traces = facts.events.traced == EventKinds::TRACED;
         for base in &mut bases {
             if has_traces {
-                base.checks.extend(STRICT_CHECKS.iter().map(|name| CheckUse {
-                    check: (*name).to_owned(),
+                base.checks.extend(Applies::OnlyIfNamed.checks().map(|name| CheckUse {
+                    check: name.to_owned(),
                     named: false,
                     timeout_ns: SECOND,
                     settings: Params::default(),

@@ -1,8 +1,9 @@
 //! Says by which promise a run was judged, if its store file states a weaker one than linearizability.
 
+use checker::properties::Applies;
 use checker::properties::names::READ_AFTER_WRITE;
 use stores::facts::Consistency;
-use suite::{BEYOND_READ_AFTER_WRITE, Bilingual, Suite, localized};
+use suite::{Bilingual, Suite, localized};
 
 use super::evidence::RecordedRun;
 use super::judged::Check;
@@ -31,7 +32,7 @@ pub(super) fn remarks(suite: &Suite, checks: &[Check], recorded: &RecordedRun) -
     }
     let mut remarks = Vec::from_iter(weaker_promise(suite).map(|note| note.en));
     for check in checks.iter().filter(|check| check.is_unexpected()) {
-        if BEYOND_READ_AFTER_WRITE.contains(&check.name.as_str()) {
+        if Applies::of(&check.name) == Applies::BeyondReadAfterWrite {
             remarks.push(format!(
                 "the suite names `{}`, but the store file promises only `read-after-write`. To judge by that promise, remove \
                  `checks` from the suite",

@@ -36,7 +36,7 @@ pub use audit::{AUDIT, AuditUse, WORKLOADS_WITH_PLAIN_KEYS};
 pub use bundled::built_in_systems;
 use checker::params::{Params, Setting};
 pub use claim::{Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, ProgressKind, RunSection, When};
-pub use decode::{BEYOND_READ_AFTER_WRITE, STRICT_CHECKS, read_lists, read_steps, speed};
+pub use decode::{read_lists, read_steps, speed};
 use diagnostics::Diagnostics;
 pub use diagnostics::{Colour, Diagnostic, Located, Problems, Severity, SourceSpan, SourceText};
 pub use entries::{

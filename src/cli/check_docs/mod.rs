@@ -4,8 +4,9 @@
 //! them: the summary, the settings, and the workloads or events that a check needs.
 
 use checker::params::Setting;
+use checker::properties::Applies;
 use serde::Deserialize;
-use suite::{CheckEntry, EvidenceSource, STRICT_CHECKS, Vocabulary};
+use suite::{CheckEntry, EvidenceSource, Vocabulary};
 use util::exit::Failure;
 
 pub(super) const RAFT_PAPER: &str = "https://raft.github.io/raft.pdf";
@@ -80,7 +81,7 @@ fn needs(check: &CheckEntry, vocabulary: &Vocabulary) -> String {
     if !on_request.is_empty() {
         text += &format!(" If a suite names it, it also judges {}.", listed(&on_request, "and"));
     }
-    if STRICT_CHECKS.contains(&name) {
+    if Applies::of(name) == Applies::OnlyIfNamed {
         text += " A suite must name it. A hunt adds it if the store traces all events.";
     }
     text

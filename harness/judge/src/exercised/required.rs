@@ -5,8 +5,8 @@
 use std::collections::BTreeSet;
 
 use checker::history::visible;
-use checker::properties;
 use checker::properties::names::READ_AFTER_WRITE;
+use checker::properties::{self, Applies};
 use checker::verdict::{Verdict, counted};
 use rundir::audit::{Gap, ReadMethod};
 use rundir::{FaultSpan, Nanos};
@@ -217,7 +217,7 @@ impl Required {
             name => suite.checks.iter().any(|used| used.check == name),
         };
         // The store file has weakened its promise since the failing run.
-        for check in suite::BEYOND_READ_AFTER_WRITE.map(str::to_owned) {
+        for check in Applies::BeyondReadAfterWrite.checks().map(str::to_owned) {
             let weaker = READ_AFTER_WRITE.to_owned();
             if !has_check(&check) && has_check(&weaker) && self.checks.remove(&check) {
                 self.checks.insert(weaker);

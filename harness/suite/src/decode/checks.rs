@@ -1,7 +1,7 @@
 //! `checks:` what is judged.
 
 use checker::params::{Param, Params};
-use checker::properties::names;
+use checker::properties::{Applies, names};
 use checker::transactions::{Anomaly, Isolation};
 use script::model::{Finish, Script};
 use stores::facts::Consistency;
@@ -22,26 +22,8 @@ use crate::tree::{YamlNode, YamlValue};
 /// The most time of a check where the suite says nothing. Every check has this setting.
 pub(crate) const TIMEOUT: &str = "60s";
 
-/// Checks that are made only if a suite names them. They fail before any harm is done, so they would change the verdicts of suites
-/// that expect one certain violation.
-pub const STRICT_CHECKS: [&str; 3] =
-    [names::ELECTION_HAS_QUORUM, names::KEEPS_PROMISES, names::CONFIG_IN_LOG];
 /// The time that replicas get to agree if a suite names `converges`, and the store file does not.
 const DEFAULT_CONVERGENCE_NS: u64 = 2_000_000_000;
-/// The checks that a store with `consistency: read-after-write` may violate, because they compare one read with another.
-pub const BEYOND_READ_AFTER_WRITE: [&str; 2] = [names::LINEARIZABLE, names::MONOTONIC_READS];
-/// The checks of functions that no step calls, or only beside their workload.
-const NOT_FOR_STEPS: [&str; 9] = [
-    names::CONVERGES,
-    names::WATCH_ORDER,
-    names::DELIVERY,
-    names::LOG_ORDER,
-    names::ISOLATION,
-    names::TOTAL_BALANCE,
-    names::ECHOES,
-    names::UNIQUE_IDS,
-    names::LEASE_EXPIRY,
-];
 
 impl Suite {
     /// How long the replicas get to agree, by the clock of the run. `None` unless each of them is read at the end.
@@ -54,7 +36,7 @@ impl Suite {
 
     /// Replaces the checks that demand more than the store file promises. Returns whether there were any.
     pub fn fit_checks_to_promise(&mut self) -> bool {
-        let demands_more = |used: &CheckUse| BEYOND_READ_AFTER_WRITE.contains(&used.check.as_str());
+        let demands_more = |used: &CheckUse| Applies::of(&used.check) == Applies::BeyondReadAfterWrite;
         let Some(first) = self.checks.iter().position(demands_more) else { return false };
         if self.system.facts().consistency != Consistency::ReadAfterWrite {
             return false;
@@ -112,14 +94,14 @@ pub(super) fn read(
         }
         Some(workload) if workload.checks.contains(&check) => true,
         Some(workload) if !workload.checks.contains(&names::LOST_COMMITS) => false,
-        _ => scripted == HasSteps::Yes && !NOT_FOR_STEPS.contains(&check),
+        _ => scripted == HasSteps::Yes && Applies::of(check) != Applies::WithItsWorkload,
     };
     let is_weaker = system.facts().is_some_and(|facts| facts.consistency == Consistency::ReadAfterWrite);
     let fits = |check: &str| match check {
         names::READ_AFTER_WRITE => is_weaker && fits_calls(names::LINEARIZABLE),
         // On counters, `linearizable` does the work of this check too.
         names::LOST_COMMITS if is_weaker => fits_calls(names::LINEARIZABLE),
-        _ if is_weaker && BEYOND_READ_AFTER_WRITE.contains(&check) => false,
+        _ if is_weaker && Applies::of(check) == Applies::BeyondReadAfterWrite => false,
         _ => fits_calls(check),
     };
     let workload = if scripted == HasSteps::No { workload } else { None };
@@ -290,6 +272,7 @@ fn all_that_fit(
     let facts = system.facts()?;
     let system = system.entry?;
     let fits = |check: &&CheckEntry| match check.evidence {
+        _ if Applies::of(check.entry.name) == Applies::OnlyIfNamed => false,
         EvidenceSource::Any => true,
         // The judge adds `assertions` to every run in which the store makes some.
         EvidenceSource::Reports(_) => {
@@ -298,8 +281,7 @@ fn all_that_fit(
         EvidenceSource::Model => fits_model(check.entry.name),
         EvidenceSource::FinalReads => finish == Finish::Heal && fits_model(check.entry.name),
         EvidenceSource::Trace(needed) => {
-            (system.untraced(needed).is_none() || system.reports_for(check.entry.name))
-                && !STRICT_CHECKS.contains(&check.entry.name)
+            system.untraced(needed).is_none() || system.reports_for(check.entry.name)
         }
     };
     let mut checks = Vec::new();

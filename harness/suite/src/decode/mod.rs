@@ -25,7 +25,6 @@ mod writes;
 
 pub(super) use called::drop_uncalled;
 pub(super) use checks::TIMEOUT;
-pub use checks::{BEYOND_READ_AFTER_WRITE, STRICT_CHECKS};
 pub(super) use faults::{FaultsSection, SectionPresence, WEIGHT_MAX, fault};
 use feasible::Draft;
 pub use fragments::{read_lists, read_steps};
