@@ -14,8 +14,8 @@ Json = dict[str, Any]
 # Returns the traced bug that a finding of the store shows.
 Tracer = Callable[[Group], Bug | None]
 
-# A hunt gives all of these checks the symptom `wrong-value`.
-VALUE_CHECKS = "audit linearizable lost-commits stale-read monotonic-reads read-your-writes exactly-once converges"
+# A hunt gives all of these harms the symptom `wrong-value`.
+HARMS_OF_VALUES = {"lost-write", "wrong-replica", "diverged-replicas", "duplicate-update", "stale-read", "wrong-value"}
 # The largest shares of runs without a verdict. The first is that of `hunt` itself.
 # A suite is often vacuous by chance, when none of its few faults has hit the leader.
 UNDECIDED_EPISODES = 1 / 4
@@ -79,7 +79,7 @@ def of_hunt(result: Json, code: int, bug_of: Tracer) -> Tally:
 
 def symptom_of(check: Json) -> str:
     """The symptom that a hunt would give this violation."""
-    if check["name"] in VALUE_CHECKS.split():
+    if check.get("harm") in HARMS_OF_VALUES:
         return "wrong-value"
     if check["name"] in ("nodes-stay-up", "never"):
         lines = [check["verdict"]["summary"], *(evidence["what"] for evidence in check["verdict"]["evidence"])]

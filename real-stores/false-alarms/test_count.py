@@ -49,9 +49,11 @@ def hunt(**changes: object) -> Json:
 
 def run(ending: str = "as-expected", classes: str = "kill", **violations: str) -> Json:
     checks: list[Json] = [{"name": "election-safety", "verdict": {"verdict": "holds"}}]
+    harms = {"linearizable": "wrong-value", "lost_commits": "lost-write", "stale_read": "stale-read"}
+    harms |= {"recovers": "cluster-down", "nodes_stay_up": "node-down", "commit_advances": "stuck-node"}
     for name, text in violations.items():
         verdict = {"verdict": "violated", "summary": "why", "evidence": [{"what": text}]}
-        checks.append({"name": name.replace("_", "-"), "verdict": verdict})
+        checks.append({"name": name.replace("_", "-"), "harm": harms[name], "verdict": verdict})
     facts = {"suite": "kill", "directory": "runs/kill", "headline": "it broke", "faults": {"installed": 2}}
     return {**facts, "exit": ending, "checks": checks, "exercised": {"classes": dict.fromkeys(classes.split(), 1)}}
 

@@ -5,7 +5,8 @@
 use std::time::{Duration, Instant};
 
 use checker::params::Param;
-use checker::properties::names::{ISOLATION, LOST_COMMITS};
+use checker::properties::Harm;
+use checker::properties::names::ISOLATION;
 use checker::transactions::{self, Anomaly, Fate, Transactions};
 use checker::verdict::{Budget, Counterexample, counted};
 use judge::{JudgeLimits, Judgement};
@@ -62,7 +63,7 @@ impl IsolationReport {
         let survey = transactions::survey(&all, objects, &budget).ok()?;
 
         let lost = judged.checks.iter().find_map(|check| match &check.verdict {
-            checker::verdict::Verdict::Violated(proof) if check.name == LOST_COMMITS => Some(proof),
+            checker::verdict::Verdict::Violated(proof) if check.harm() == Harm::LostWrite => Some(proof),
             _ => None,
         });
         let lost_name = Bilingual::new(|language| localized!(language, "提交丢失", "lost commit"));

@@ -317,14 +317,14 @@ fn numbers(
     });
     let has_diverged = anomalies.is_some_and(|anomalies| anomalies.diverged_keys > 0);
     let lost_writes = lost_writes(judgement, anomalies).filter(|lost| *lost > 0 || !has_diverged);
+    let forbids_loss = |check: &Check| {
+        check.is_violated() && matches!(check.harm(), Harm::LostWrite | Harm::DivergedReplicas)
+    };
     let mut numbers = Numbers {
         checked_writes: anomalies.map_or(0, |anomalies| anomalies.checked_updates),
         lost_writes,
         has_diverged,
-        is_loss_allowed: lost_writes > Some(0)
-            && [LOST_COMMITS, CONVERGES]
-                .iter()
-                .all(|name| check(judgement, name).is_none_or(|check| !check.is_violated())),
+        is_loss_allowed: lost_writes > Some(0) && !judgement.judged.checks.iter().any(forbids_loss),
         missed_writes: anomalies.and_then(|anomalies| NonZeroU64::new(anomalies.missed_updates)),
         fault_ms: (window.until - window.from) / NS_PER_MS,
         leader_changes: recorded.record.as_ref().and_then(|record| leader_changes(record, window)),

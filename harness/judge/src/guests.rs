@@ -5,8 +5,8 @@
 use std::collections::HashSet;
 
 use checker::history::{Key, Op, Recording, Reply, Value, visible};
-use checker::properties;
-use checker::properties::names::{LINEARIZABLE, LOST_COMMITS, READ_AFTER_WRITE};
+use checker::properties::names::LOST_COMMITS;
+use checker::properties::{self, Harm};
 use checker::verdict::{Cause, Coverage, Evidence, Verdict, counted};
 use rundir::guests::{CommandRecord, GuestRecord};
 use suite::Suite;
@@ -26,9 +26,7 @@ pub(super) fn amend(suite: &Suite, recorded: &RecordedRun, checks: &mut Vec<Chec
     if guests.failed_steps > 0 {
         remarks.push(format!("{} of the session did not come about", counted(guests.failed_steps, "steps")));
     }
-    if guests.own_calls > 0
-        && checks.iter().any(|check| [LINEARIZABLE, READ_AFTER_WRITE].contains(&check.name.as_str()))
-    {
+    if guests.own_calls > 0 && checks.iter().any(|check| check.harm() == Harm::WrongValue) {
         // The client of the store file may spell keys and values otherwise, so it does not read those of a guest.
         let is_unread = |check: &mut Check| {
             check.name == LOST_COMMITS

@@ -105,8 +105,8 @@ fn sentence(broad: &BroadQuestion, answers: &[Answer], language: Language) -> St
     }
 }
 
-/// A harm to the data, with its words in Chinese and in English.
-struct Harm {
+/// A question about one harm to the data, with its words in Chinese and in English.
+struct YesOrNo {
     /// Whether a run has shown it. `None` if the run cannot tell.
     is_shown: fn(&Answer) -> Option<bool>,
     /// The short answer to the question if the harm was seen, and if it was not.
@@ -116,7 +116,7 @@ struct Harm {
     not_seen: [&'static str; 2],
 }
 
-const LOST_WRITES: Harm = Harm {
+const LOST_WRITES: YesOrNo = YesOrNo {
     is_shown: has_lost_writes,
     if_seen: ["会", "Yes"],
     if_not_seen: ["在这些运行中没有", "Not in these runs"],
@@ -124,7 +124,7 @@ const LOST_WRITES: Harm = Harm {
     not_seen: ["没有丢失已确认的写入", "no acknowledged write was lost"],
 };
 
-const STALE_READS: Harm = Harm {
+const STALE_READS: YesOrNo = YesOrNo {
     is_shown: has_stale_reads,
     if_seen: ["会", "Yes"],
     if_not_seen: ["在这些运行中没有", "Not in these runs"],
@@ -132,7 +132,7 @@ const STALE_READS: Harm = Harm {
     not_seen: ["没有读到旧数据", "no read was stale"],
 };
 
-const NOT_LINEARIZABLE: Harm = Harm {
+const NOT_LINEARIZABLE: YesOrNo = YesOrNo {
     is_shown: violates_linearizability,
     if_seen: ["不是", "No"],
     if_not_seen: ["这些运行没有发现反例", "These runs found no counterexample"],
@@ -176,15 +176,16 @@ fn has_stale_reads(answer: &Answer) -> Option<bool> {
 }
 
 /// The finding, and the number of rows that it rests on.
-fn yes_or_no(rows: &[Evidence<'_>], harm: &Harm, language: Language) -> (String, usize) {
-    let result = |row: &Evidence<'_>| row.answers.iter().filter_map(|answer| (harm.is_shown)(answer)).max();
+fn yes_or_no(rows: &[Evidence<'_>], question: &YesOrNo, language: Language) -> (String, usize) {
+    let result =
+        |row: &Evidence<'_>| row.answers.iter().filter_map(|answer| (question.is_shown)(answer)).max();
     let with = |wanted: bool| -> Vec<&str> {
         rows.iter().filter(|row| result(row) == Some(wanted)).map(|row| row.when).collect()
     };
     let (harmed, spared) = (with(true), with(false));
     let words = |[zh, en]: [&'static str; 2]| localized!(language, zh, en);
     let finding = if harmed.is_empty() {
-        let (answer, what) = (words(harm.if_not_seen), words(harm.not_seen));
+        let (answer, what) = (words(question.if_not_seen), words(question.not_seen));
         let when = localized!(language, spared.join("、"), joined(&spared, "or when"));
         localized!(
             language,
@@ -192,7 +193,7 @@ fn yes_or_no(rows: &[Evidence<'_>], harm: &Harm, language: Language) -> (String,
             "{answer}: {what} when {when}, and other faults were not tested"
         )
     } else {
-        let (answer, what) = (words(harm.if_seen), words(harm.seen));
+        let (answer, what) = (words(question.if_seen), words(question.seen));
         let when = localized!(language, harmed.join("、"), joined(&harmed, "and when"));
         localized!(language, "{answer}：{when}时，{what}", "{answer}: {what} when {when}")
     };
