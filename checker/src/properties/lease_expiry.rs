@@ -26,7 +26,7 @@ use vocabulary::lease::{self, GRANT, Lease, RENEW};
 
 use self::returns::Returns;
 use super::by_key::{answer, is_set, precedes};
-use super::{Harm, PropertyInput, PropertyKind, Run};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, Operation, Reply, Value};
 use crate::linearizability::evidence;
 use crate::params::{Param, Params, Setting, SettingType};
@@ -59,6 +59,7 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     ],
     needs: PropertyInput::History,
     shows: Harm::WrongAnswer,
+    applies: Applies::WithItsWorkload,
     judge,
 };
 
