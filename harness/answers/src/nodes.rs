@@ -16,7 +16,7 @@ const SLOW_RETURN_NS: Nanos = 3_000_000_000;
 pub(crate) fn troubled(record: &RunRecord, healed: Nanos) -> Vec<NodeReport> {
     let mut nodes: BTreeMap<String, NodeReport> = BTreeMap::new();
     let blank = |node: &String| NodeReport { node: node.clone(), ..NodeReport::default() };
-    for exit in record.exits() {
+    for exit in record.own_exits() {
         let report = nodes.entry(exit.node.clone()).or_insert_with_key(blank);
         report.has_exited = true;
         // The run has ended with this exit, or the cluster has never formed after it.

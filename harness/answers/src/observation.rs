@@ -11,6 +11,7 @@ use checker::properties::{self, PropertyInput};
 use checker::verdict::Verdict as CheckVerdict;
 use judge::{Check, Covered, Item, Judgement, NODES_STAY_UP, RECOVERS, Recovery, Required};
 use nemesis::target::Effect;
+use rundir::exits::ExitExcuse;
 use rundir::{Nanos, Phase, RunRecord, StepAction, StepRecord, StepStatus};
 use suite::scenario::{FAULT, HEALED, MAJORITY_ALONE, NO_EFFECT};
 use suite::{Bilingual, ProgressKind};
@@ -131,7 +132,7 @@ impl Observation {
             stale_before_fault_ms: early_ages.max().map(|age| age / NS_PER_MS),
             has_unexplained_failure: is_violated(judgement, NODES_STAY_UP)
                 || recorded.record.as_ref().is_some_and(|record| {
-                    !record.refused_starts.is_empty()
+                    record.excused_exits(ExitExcuse::RefusedStart).next().is_some()
                         || (record.has_recovered() && is_violated(judgement, RECOVERS))
                 }),
             is_node_in_doubt: recorded
@@ -290,7 +291,8 @@ fn no_fault(judgement: &Judgement, unsynced: Option<&UnsyncedWrites>) -> Option<
 
 /// Whether the run ended in its first start, because the cluster did not form or a node exited.
 fn has_failed_to_start(judgement: &Judgement) -> bool {
-    let has_trouble = |record: &RunRecord| record.unformed.is_some() || !record.unexpected_exits.is_empty();
+    let has_trouble =
+        |record: &RunRecord| record.unformed.is_some() || record.first_unexpected_exit().is_some();
     labelled(judgement, FAULT).next().is_none() && judgement.recorded.record.as_ref().is_some_and(has_trouble)
 }
 

@@ -187,7 +187,7 @@ impl Subject {
         let again =
             RunDir::open(&probe.directory).and_then(|dir| judge::again(&dir, &JudgeLimits::default()));
         let Ok(judge::Judgement { recorded, .. }) = again else { return Probed::Nothing };
-        if recorded.record.as_ref().is_some_and(|record| !record.unexpected_exits.is_empty()) {
+        if recorded.record.as_ref().is_some_and(|record| record.first_unexpected_exit().is_some()) {
             return Probed::Crash;
         }
         let probed = ValueRange::from_history(&recorded.history);

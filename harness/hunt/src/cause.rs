@@ -256,7 +256,7 @@ impl FailedRun<'_> {
         let check = *exit.or(violated.first())?;
         let Verdict::Violated(found) = &check.verdict else { return None };
         // Only faults before this time can be its cause.
-        let first_exit = if exit.is_some() { self.record.unexpected_exits.first() } else { None };
+        let first_exit = if exit.is_some() { self.record.first_unexpected_exit() } else { None };
         let violated_at = judge::first_violation(std::slice::from_ref(check));
         let until = first_exit.map(|exit| exit.at).or(violated_at).unwrap_or(u64::MAX);
         let mut spans = run_files::fault_spans(self.judged);
@@ -392,7 +392,7 @@ impl FailedRun<'_> {
     /// The messages of the store, if this check is about messages.
     fn messages(&self, check: &Check, found: &Counterexample) -> Vec<StoreMessage> {
         let Ok(dir) = RunDir::open(&self.judged.directory) else { return Vec::new() };
-        let exits = &self.record.unexpected_exits;
+        let exits = Vec::from_iter(self.record.unexpected_exits());
         match check.name.as_str() {
             NODES_STAY_UP if exits.is_empty() => {
                 found.evidence.iter().map(|crash| StoreMessage::from_line(dir.path(), &crash.what)).collect()

@@ -65,11 +65,11 @@ impl FailedRun<'_> {
         let later_loss = self.later_loss(&violated, &causes[0]);
         let mut all: Vec<Finding> =
             causes.into_iter().map(|cause| Finding { cause: Some(cause), ..finding.clone() }).collect();
-        let exits = &self.record.unexpected_exits;
+        let exits = Vec::from_iter(self.record.unexpected_exits());
         // The speed cannot make a node refuse its own files, so such a crash needs no runs at 1x.
         if all[0].main_check() == Some(judge::NODES_STAY_UP)
             && !exits.is_empty()
-            && exits.iter().all(is_refusal_of_own_files)
+            && exits.into_iter().all(is_refusal_of_own_files)
         {
             for occurrence in all.iter_mut() {
                 occurrence.true_speed = None;

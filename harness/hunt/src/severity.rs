@@ -54,7 +54,7 @@ fn has_cluster_recovered(run: &Path) -> bool {
 fn has_majority_crashed(run: &Path) -> bool {
     let Ok(dir) = RunDir::open(run) else { return false };
     let (Ok(plan), Ok(record)) = (dir.plan(), dir.record()) else { return false };
-    let crashed: BTreeSet<&String> = record.unexpected_exits.iter().map(|exit| &exit.node).collect();
+    let crashed: BTreeSet<&String> = record.unexpected_exits().map(|exit| &exit.node).collect();
     2 * crashed.len() > usize::from(plan.suite.system.nodes)
 }
 
@@ -67,6 +67,7 @@ fn judges_internal_events(check: &str) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use rundir::exits::{ExitBasis, ExitFacts, NodeExit};
     use rundir::plan::Plan;
     use rundir::{ExitRecord, RunRecord};
 
@@ -86,7 +87,8 @@ mod tests {
             words: None,
             is_failed_start: false,
         };
-        let record = RunRecord { unexpected_exits: crashed.iter().map(exit).collect(), ..RunRecord::empty() };
+        let crash = |record| NodeExit { record, basis: ExitBasis::Facts(ExitFacts::default()) };
+        let record = RunRecord { exits: crashed.iter().map(exit).map(crash).collect(), ..RunRecord::empty() };
         let out = tempfile::tempdir().unwrap();
         let dir = RunDir::create(out.path(), "s", 1).unwrap();
         dir.write_plan(&Plan::draw(suite, "", &[], 1).unwrap()).unwrap();

@@ -4,6 +4,7 @@ use checker::properties::names::COMMIT_ADVANCES;
 use rundir::RunRecord;
 
 use crate::Check;
+use crate::limitations::{Effect, Remedy, reason};
 
 /// The checks that a node violates if it stops serving, or exits, to protect a disk that is nearly full or after EINTR.
 pub(crate) const OF_SERVICE: [&str; 6] =
@@ -11,21 +12,14 @@ pub(crate) const OF_SERVICE: [&str; 6] =
 
 /// Why this run says nothing about the store, if so: its disk was too small, or a call on a file was interrupted.
 pub(crate) fn of_run(record: &RunRecord, checks: &[Check]) -> Option<String> {
-    let loss_of_service = || has_only_lost_service(checks).then(|| cause_of_lost_service(record)).flatten();
-    let filled_disk = record.filled_disk.map(|disk| disk.to_string());
-    filled_disk.or_else(loss_of_service)
-}
-
-/// What raftcheck has done that explains an outage or an exit, but no wrong answer.
-fn cause_of_lost_service(record: &RunRecord) -> Option<String> {
-    let interrupted = record.interruptible_node.filter(|node| node.has_logged_eintr);
-    record.nearly_filled_disk.map(|disk| disk.to_string()).or(interrupted.map(|node| node.to_string()))
+    let loss_of_service =
+        || reason(record, Effect::VoidsLossOfService).filter(|_| has_only_lost_service(checks));
+    reason(record, Effect::VoidsAllChecks(Remedy::HigherLimit)).or_else(loss_of_service)
 }
 
 /// A remark on a crash or an outage that counts, although EINTR may have caused it.
 pub(crate) fn possible_interruption(record: &RunRecord, checks: &[Check]) -> Option<String> {
-    let node = record.interruptible_node?;
-    has_only_lost_service(checks).then(|| node.to_string())
+    reason(record, Effect::RemarksOnLossOfService).filter(|_| has_only_lost_service(checks))
 }
 
 fn has_only_lost_service(checks: &[Check]) -> bool {
@@ -35,6 +29,8 @@ fn has_only_lost_service(checks: &[Check]) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use rundir::Limitation;
+
     use super::*;
 
     /// The checks of a pass, of an outage, and of an outage with a wrong answer.
@@ -47,13 +43,17 @@ mod tests {
 
     fn interruptible(has_logged_eintr: bool) -> RunRecord {
         let node = serde_json::json!({ "node": 1, "has_logged_eintr": has_logged_eintr });
-        RunRecord { interruptible_node: serde_json::from_value(node).unwrap(), ..RunRecord::empty() }
+        record(Limitation::InterruptibleNode(serde_json::from_value(node).unwrap()))
+    }
+
+    fn record(limitation: Limitation) -> RunRecord {
+        RunRecord { limitations: vec![limitation], ..RunRecord::empty() }
     }
 
     #[test]
     fn a_nearly_full_disk_or_a_logged_eintr_explains_only_a_loss_of_service() {
-        let nearly_filled_disk = serde_json::from_str(r#"{"node": 1, "bytes": 4096}"#).unwrap();
-        for record in [RunRecord { nearly_filled_disk, ..RunRecord::empty() }, interruptible(true)] {
+        let disk = serde_json::from_str(r#"{"node": 1, "bytes": 4096}"#).unwrap();
+        for record in [record(Limitation::NearlyFilledDisk(disk)), interruptible(true)] {
             assert_eq!(runs().map(|checks| of_run(&record, &checks).is_some()), [false, true, false]);
         }
     }

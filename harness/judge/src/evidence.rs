@@ -15,6 +15,7 @@ use checker::trace::{PackedTrace, Trace};
 use checker::verdict::{Budget, Cause};
 pub(super) use lines::lines;
 use nemesis::target::Effect;
+use rundir::exits::ExitExcuse;
 use rundir::layout::RunDir;
 use rundir::{EndRecord, FaultOutcome, FaultSpan, MEMORY, MemorySample, Phase, RunRecord, StepRecord};
 
@@ -106,7 +107,7 @@ pub(super) fn read(dir: &RunDir) -> RecordedRun {
         }
         Err(error) => recorded.damage = Some(error.to_string()),
     }
-    for exit in recorded.record.iter().flat_map(|record| &record.excused_exits) {
+    for exit in recorded.record.iter().flat_map(|record| record.excused_exits(ExitExcuse::Fault)) {
         // Skip the `note:` line of a panic. It is advice, not the panic message.
         let mut lines = exit.last.lines().rev().map(str::trim);
         let said = lines.find(|line| !line.is_empty() && !line.starts_with("note: ")).unwrap_or_default();

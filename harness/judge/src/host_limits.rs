@@ -8,14 +8,15 @@ use events::reported::Reported;
 use rundir::layout::RunDir;
 use rundir::{log_tail, mentions_space};
 
+use crate::limitations::{self, Effect};
 use crate::{COMMAND, Check, RECOVERS, RecordedRun, doubt, reported, undecided};
 
 /// Why the run has no verdict, if the host explains all that went wrong. If it explains only some violations, these become
 /// inconclusive.
 pub(crate) fn excuse(dir: &RunDir, recorded: &RecordedRun, checks: &mut [Check]) -> Option<String> {
-    let overload = recorded.record.as_ref().and_then(|record| record.overload);
-    let why = match overload {
-        Some(overload) => overload.to_string(),
+    let record = recorded.record.as_ref();
+    let why = match record.and_then(|record| limitations::reason(record, Effect::VoidsAllButWrongAnswers)) {
+        Some(why) => why,
         None if checks.iter().any(|check| is_explicable(check) || is_undecided_outage(check)) => {
             lack_of_room(dir, recorded)?
         }
@@ -51,10 +52,10 @@ fn lack_of_room(dir: &RunDir, recorded: &RecordedRun) -> Option<String> {
         let why = "a node has reported a lack of space, and the host's disk may have been full. Make room for the run directory";
         return has_store_blamed_disk(dir, recorded).then(|| why.to_owned());
     };
-    let disk = record.low_host_disk.as_ref()?;
-    let has_crashed_before = record.unexpected_exits.iter().any(|exit| exit.at < disk.had_room_at);
+    let (disk, why) = limitations::low_host_disk(record)?;
+    let has_crashed_before = record.unexpected_exits().any(|exit| exit.at < disk.had_room_at);
     let is_cause = (disk.is_nearly_full() && !has_crashed_before) || has_store_blamed_disk(dir, recorded);
-    is_cause.then(|| disk.to_string())
+    is_cause.then_some(why)
 }
 
 /// Whether the store has reported a lack of space, in a log or to a client, and no fault has filled its disk.
@@ -101,8 +102,10 @@ mod tests {
     /// A disk that gets full after the time 100.
     fn crash_at(at: u64) -> Option<Value> {
         Some(json!({
-            "low_host_disk": { "place": "x", "supply": "bytes", "free": 0, "total": 1 << 30, "had_room_at": 100 },
-            "unexpected_exits": [{ "node": "n1", "at": at, "status": "", "last": "" }],
+            "limitations": [{
+                "kind": "low-host-disk", "place": "x", "supply": "bytes", "free": 0, "total": 1 << 30, "had_room_at": 100,
+            }],
+            "exits": [{ "node": "n1", "at": at, "status": "", "last": "", "facts": {} }],
         }))
     }
 
@@ -121,7 +124,8 @@ mod tests {
 
     #[test]
     fn after_an_overload_only_a_wrong_answer_counts() {
-        let overload = || Some(json!({ "overload": { "delayed_ns": 9, "running_ns": 1 } }));
+        let overload =
+            || Some(json!({ "limitations": [{ "kind": "overload", "delayed_ns": 9, "running_ns": 1 }] }));
         assert!(judged(overload(), "", &[]).unwrap_err().contains("overloaded"));
         assert!(judged(overload(), "", &["recovers", "live"]).is_err());
         assert_eq!(judged(overload(), "", &["recovers", "linearizable"]).unwrap(), ["linearizable"]);

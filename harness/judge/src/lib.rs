@@ -24,7 +24,7 @@
 //! * The result reports what is missing or cut off, and decides whatever can still be decided. A history
 //!   or a trace that was read only in part can prove a violation, but not a pass.
 //! * If the harness may have broken a node through its clocks or its breakpoints, all checks are dropped,
-//!   because a violation could be a false alarm.
+//!   because a violation could be a false alarm. `limitations` lists all such cases.
 //! * A claim such as "fixed" needs a [`Covered`] from [`Exercised::covers`]. An exit code is not enough.
 
 mod audit;
@@ -43,6 +43,7 @@ mod implied;
 mod judged;
 mod leaks;
 mod leases;
+mod limitations;
 mod limits;
 mod measures;
 mod processes;
@@ -64,7 +65,6 @@ pub use claims::Stretch;
 pub use claims::{CONTROL, ControlRun};
 pub use evidence::{FaultsRecord, RecordedRun, history_of, traces_again};
 pub use exceptions::{ExceptionKind, Exceptions, LoggedException};
-pub use exercised::vacuity::unknown_reach;
 pub use exercised::{
     CallSuccess, ClientAnswers, Covered, Exercised, FailingCalls, Item, NotTested, Omission, Required,
     Skipped, clause,
@@ -74,6 +74,8 @@ use expectation::{Interrupted, RunContext};
 pub use freezes::describe_freeze;
 pub use judged::{Check, Expected, FaultCounts, Figure, Judged, JudgedThreshold, ThresholdMeaning};
 pub use leaks::{Leak, LeakCheck, Resource, may_show_leaks};
+use limitations::{Effect, Remedy};
+pub use limitations::{blames_breakpoints, blames_eintr, unknown_reach};
 pub use limits::{JudgeLimits, MemoryCeiling};
 use parking_lot::Mutex;
 pub use promise::{read_after_write_note, weaker_promise};
@@ -82,7 +84,7 @@ pub use reported::assertions::{FailedAssertion, failed_assertions};
 pub use reported::reports;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
-use rundir::{EndRecord, Lack, LowDisk, StepFailure};
+use rundir::{EndRecord, Lack, StepFailure};
 pub use suite::AUDIT;
 use suite::{Claim, ClaimedEvent, Expect, Suite, When};
 use util::exit::Exit;
@@ -183,14 +185,15 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     checks.extend(recovery::always(suite, recorded));
     remarks.extend(guests::amend(suite, recorded, &mut checks));
 
-    let unscaled = recorded.record.as_ref().and_then(|record| record.unscaled_time.clone());
     let of_host = host_limits::excuse(dir, recorded, &mut checks);
     let record = recorded.record.as_ref();
-    let low_disk = record.and_then(|record| record.low_host_disk.as_ref());
-    remarks.extend(low_disk.filter(|_| of_host.is_some()).map(LowDisk::amounts));
+    let voided = |remedy| limitations::reason(record?, Effect::VoidsAllChecks(remedy));
+    let (unscaled, of_breakpoint) = (voided(Remedy::OtherTimers), voided(Remedy::NoBreakpoints));
+    let low_disk = record.and_then(limitations::low_host_disk).filter(|_| of_host.is_some());
+    remarks.extend(low_disk.map(|(disk, _)| disk.amounts()));
     recorded.limit = of_host.or_else(|| doubt::of_run(record?, &checks));
     let recorded = &*recorded;
-    let doubt = recorded.limit.clone().or_else(|| recorded.record.as_ref()?.breakpoint_doubt.clone());
+    let doubt = recorded.limit.clone().or(of_breakpoint);
     if unscaled.is_some() || doubt.is_some() {
         // The harness has set the clocks of a node against its timers, has changed its code, has given it too small
         // a disk, or has interrupted its calls. Or the host had too little room or time.

@@ -9,9 +9,11 @@ use std::collections::BTreeMap;
 use checker::history::visible;
 use checker::verdict::{Coverage, Evidence, Verdict};
 use rundir::crash_message::Alarm;
-use rundir::{DeathRecord, ExitRecord, FaultOutcome, FaultSpan, LowDisk, RunRecord};
+use rundir::exits::ExitExcuse;
+use rundir::{DeathRecord, ExitRecord, FaultOutcome, FaultSpan, RunRecord};
 use suite::Suite;
 
+use super::limitations::{self, Effect, Unseen};
 use super::{undecided, violated};
 
 /// How many kinds of death get a remark, and how many deaths are shown as evidence.
@@ -19,8 +21,8 @@ const SHOWN_MAX: usize = 4;
 
 /// The verdict of `nodes-stay-up`.
 pub(super) fn stay_up(suite: &Suite, record: &RunRecord) -> Verdict {
-    if !record.unexpected_exits.is_empty() {
-        let evidence = record.unexpected_exits.iter().map(of_exit).collect();
+    if record.first_unexpected_exit().is_some() {
+        let evidence = record.unexpected_exits().map(of_exit).collect();
         return violated("a node crashed, and no fault had killed it".to_owned(), evidence);
     }
     let crashes: Vec<Evidence> =
@@ -28,10 +30,10 @@ pub(super) fn stay_up(suite: &Suite, record: &RunRecord) -> Verdict {
     if !crashes.is_empty() {
         return violated("a process of a node crashed, and no fault had killed it".to_owned(), crashes);
     }
-    if counts_crashes(suite) && record.may_lack_deaths {
-        return undecided(
-            "`crashes: violation` needs to trace every process, and one could not be traced".to_owned(),
-        );
+    if counts_crashes(suite)
+        && let Some(why) = limitations::reason(record, Effect::Hides(Unseen::Deaths))
+    {
+        return undecided(why);
     }
     Verdict::Holds(Coverage {
         examined: u64::from(suite.system.nodes),
@@ -44,20 +46,20 @@ pub(super) fn stay_up(suite: &Suite, record: &RunRecord) -> Verdict {
 pub(super) fn remarks(suite: &Suite, record: &RunRecord) -> Vec<String> {
     [
         remarks_on_exits(
-            &record.exits_after_damage,
+            record.excused_exits(ExitExcuse::Damage),
             "after a fault had damaged its data. Refusing to run on such data is no violation",
         ),
         remarks_on_exits(
-            &record.exits_after_removal,
+            record.excused_exits(ExitExcuse::RemovedByStore),
             "after the store had removed it from its members, which is no violation",
         ),
         remarks_on_exits(
-            &record.exits_before_repair,
+            record.excused_exits(ExitExcuse::Repair),
             "while the cluster was down and waited for its `repair`, which is no violation",
         ),
         remarks_on_deaths(suite, record),
-        match record.interruptible_node.is_some_and(|node| node.has_logged_eintr) {
-            true => remarks_on_exits(&record.unexpected_exits, "after it had logged EINTR"),
+        match limitations::blames_eintr(record) {
+            true => remarks_on_exits(record.unexpected_exits(), "after it had logged EINTR"),
             false => Vec::from_iter(hint_at_supervisor(suite, record)),
         },
     ]
@@ -67,11 +69,11 @@ pub(super) fn remarks(suite: &Suite, record: &RunRecord) -> Vec<String> {
 /// A hint to use `restart: always`, if the first unexpected exit looks deliberate.
 /// Some stores exit on purpose, for example without a majority at their start, and rely on systemd or Kubernetes to try again.
 fn hint_at_supervisor(suite: &Suite, record: &RunRecord) -> Option<String> {
-    let exit = record.unexpected_exits.first()?;
+    let exit = record.first_unexpected_exit()?;
     let may_be_on_purpose =
         exit.has_exit_code() && exit.words.as_deref().is_none_or(|line| Alarm::of(line) <= Alarm::Fatal);
     let has_store_file = suite.system.facts().stated_port.is_some();
-    let may_lack_room = record.low_host_disk.as_ref().is_some_and(LowDisk::is_nearly_full);
+    let may_lack_room = limitations::low_host_disk(record).is_some_and(|(disk, _)| disk.is_nearly_full());
     if !may_be_on_purpose || !has_store_file || may_lack_room {
         return None;
     }
@@ -95,7 +97,7 @@ pub(super) fn unconfirmed_stop(spans: &[FaultSpan]) -> Option<String> {
 }
 
 /// One remark for each node among these exits, which all have the same explanation.
-fn remarks_on_exits(exits: &[ExitRecord], explanation: &str) -> Vec<String> {
+fn remarks_on_exits<'r>(exits: impl Iterator<Item = &'r ExitRecord>, explanation: &str) -> Vec<String> {
     let mut first_exits: BTreeMap<&str, &ExitRecord> = BTreeMap::new();
     for exit in exits {
         first_exits.entry(&exit.node).or_insert(exit);
@@ -111,9 +113,8 @@ fn remarks_on_exits(exits: &[ExitRecord], explanation: &str) -> Vec<String> {
 fn remarks_on_deaths(suite: &Suite, record: &RunRecord) -> Vec<String> {
     let mut kinds: BTreeMap<_, (&DeathRecord, u64)> = BTreeMap::new();
     // A node that gives up kills its other processes. That is no news.
-    let has_given_up =
-        |death: &DeathRecord| record.unexpected_exits.iter().any(|exit| exit.node == death.node.to_string());
-    let is_news = |death: &&DeathRecord| !violates(suite, death) && (death.is_crash || !has_given_up(death));
+    let is_news =
+        |death: &&DeathRecord| !violates(suite, death) && (death.is_crash || !record.has_crashed(death.node));
     for death in record.deaths.iter().filter(is_news) {
         let kind = (Reverse(death.is_crash), death.is_excused, &death.program, &death.signal);
         kinds.entry(kind).or_insert((death, 0)).1 += 1;

@@ -10,6 +10,7 @@ use std::collections::BTreeSet;
 
 use checker::history::{Recording, visible};
 use checker::verdict::{Coverage, Evidence, Verdict};
+use rundir::exits::ExitExcuse;
 use rundir::plan::Plan;
 use rundir::{
     CrashPointHitRecord, EndRecord, Intervention, Nanos, Outage, OutageEnd, RunRecord, Silence, SilentNode,
@@ -51,7 +52,7 @@ impl Recovery {
     /// `None` if the run does not show it: it was cut short, the host was too busy, the cluster came back after the final reads, or
     /// what was measured neither clears nor accuses a node.
     pub fn of(record: &RunRecord) -> Option<Self> {
-        let has_exit = record.exits().next().is_some();
+        let has_exit = !record.own_exits().is_empty();
         let is_absent = |node: &SilentNode| !node.restart.is_some_and(|restart| restart.has_helped);
         let is_restarted =
             |node| record.silent.iter().any(|silent| silent.node == node && silent.restart.is_some());
@@ -138,9 +139,7 @@ fn after_healing(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, heal
         return undecided(format!("the cluster needed its `repair`, although {doubt}"));
     }
     // The exit of a node may be reported only after the node was found to be down.
-    let has_not_crashed = |silent: &&SilentNode| {
-        record.unexpected_exits.iter().all(|exit| exit.node != silent.node.to_string())
-    };
+    let has_not_crashed = |silent: &&SilentNode| !record.has_crashed(silent.node);
     let absent = Vec::from_iter(record.silent_nodes(Silence::Confirmed).filter(has_not_crashed));
     if !absent.is_empty() {
         return match busy_host(suite, record) {
@@ -250,7 +249,7 @@ fn excuse_for_outage(suite: &Suite, record: &RunRecord) -> Option<String> {
     // A node may also refuse without exiting. The others can be expected to go on only if they are a majority.
     let lacks_majority = 2 * record.damaged.len() >= usize::from(suite.system.nodes);
     if expected(RECOVERS, suite) != Expected::Holds
-        || (record.exits_after_damage.is_empty() && !lacks_majority)
+        || (record.excused_exits(ExitExcuse::Damage).next().is_none() && !lacks_majority)
     {
         return None;
     }

@@ -19,6 +19,7 @@ use stores::system::StoreFacts;
 use suite::{CheckUse, Suite};
 
 use super::evidence::{RecordedRun, lines};
+use super::limitations::{self, Effect, Unseen};
 use super::{undecided, violated};
 
 /// How many lines are shown as evidence, and how many kinds of line get a remark.
@@ -79,10 +80,7 @@ fn never(dir: &RunDir, recorded: &RecordedRun) -> Verdict {
 
 /// Says how much of the logs nobody has judged.
 pub(super) fn skipped_lines(recorded: &RecordedRun) -> Option<String> {
-    let megabytes = recorded.record.as_ref()?.skipped_log_bytes?.div_ceil(1_000_000);
-    Some(format!(
-        "the nodes wrote their logs faster than raftcheck can read them, so it skipped {megabytes} MB. Lower their log level"
-    ))
+    limitations::reason(recorded.record.as_ref()?, Effect::Hides(Unseen::LogLines))
 }
 
 fn commit_advances(record: Option<&RunRecord>) -> Verdict {

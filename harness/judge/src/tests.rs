@@ -13,14 +13,14 @@ use super::*;
 const SUITE: &str = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register }\nduration: 1s\nquiesce: 2s\n\
                      checks: [linearizable, lost-commits, vote-once]\nthresholds: { ops_ok: [count>=1] }\nexpect: safe\n";
 
-fn plan() -> Plan {
+pub(super) fn plan() -> Plan {
     let suite = suite::read("s.yaml", SUITE.as_bytes(), &[], &suite::vocabulary());
     Plan::draw(suite.unwrap(), "raftcheck run s.yaml", &[], 1).unwrap()
 }
 
 /// Acknowledged calls, and votes of one node. The third call is a stale read if `wrong` says so, and the third vote a second
 /// one in its term.
-fn run(out: &std::path::Path, calls: u64, wrong: bool) -> RunDir {
+pub(super) fn run(out: &std::path::Path, calls: u64, wrong: bool) -> RunDir {
     let dir = RunDir::create(out, "s", 1).unwrap();
     dir.write_json("plan.json", &plan()).unwrap();
     dir.write_json("started.json", &serde_json::json!({ "clock_origin": 0, "unix_ns": 0 })).unwrap();
@@ -199,36 +199,4 @@ fn a_threshold_is_undecided_if_a_freeze_could_put_it_on_either_side() {
     assert!(!is_undecided("unavailability: [max<2s], ops_ok: [count>=1]", None));
     assert!(is_undecided("ops_ok: [count>=1]", Some("the memory ran out")));
     assert!(!is_undecided("unavailability: [max<8s]", Some("the memory ran out")));
-}
-
-#[test]
-fn a_run_whose_timers_did_not_follow_its_clocks_has_no_verdict() {
-    let out = tempfile::tempdir().unwrap();
-    let dir = run(out.path(), 5, true);
-    let record: RunRecord = dir.read_json("run.json").unwrap();
-    dir.write_json("run.json", &RunRecord { unscaled_time: Some("n1 uses a timer".to_owned()), ..record })
-        .unwrap();
-    let judged = again(&dir, &limits(ENOUGH, None)).unwrap().judged;
-    assert_eq!(
-        (judged.exit, judged.headline.as_str(), judged.first_violation),
-        (Exit::Unavailable, "n1 uses a timer", None)
-    );
-}
-
-#[test]
-fn a_run_that_has_filled_its_disk_has_no_verdict() {
-    let out = tempfile::tempdir().unwrap();
-    let dir = run(out.path(), 5, true);
-    let record: RunRecord = dir.read_json("run.json").unwrap();
-    let filled_disk = serde_json::from_str(r#"{"node": 1, "bytes": 1073741824}"#).unwrap();
-    dir.write_json("run.json", &RunRecord { filled_disk, ..record }).unwrap();
-    let judged = again(&dir, &limits(ENOUGH, None)).unwrap().judged;
-    assert_eq!((judged.exit, judged.first_violation), (Exit::Inconclusive, None));
-    assert!(judged.headline.contains("n1 has filled its simulated disk of 1GiB"), "{}", judged.headline);
-
-    let record: RunRecord = dir.read_json("run.json").unwrap();
-    dir.write_json("run.json", &RunRecord { filled_disk: None, nearly_filled_disk: filled_disk, ..record })
-        .unwrap();
-    let judged = again(&dir, &limits(ENOUGH, None)).unwrap().judged;
-    assert_eq!(judged.exit, Exit::Differs, "little room explains no stale read");
 }

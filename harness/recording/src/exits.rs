@@ -1,6 +1,6 @@
-//! The exits of the nodes, sorted by whether a fault or a step explains them.
+//! Collects the exits of the nodes with their facts. `rundir::exits` says which of them have an excuse.
 //!
-//! Invariant: the same rules apply before and after the history is closed. So the verdict on a node that crashes at its restart does
+//! Invariant: the same facts are collected before and after the history is closed. So the verdict on a node that crashes at its restart does
 //! not depend on whether it does so before the last call.
 
 use std::collections::BTreeMap;
@@ -11,13 +11,16 @@ use std::time::Duration;
 
 use cluster::cluster::{Answered, Cluster, NodeExited, ProcessDeath};
 use cluster::control::{ClusterControl, ProcessState};
+use nix::sys::signal::Signal;
+use rundir::exits::{AllowedExit, ExitBasis, ExitExcuse, ExitFacts, NodeExit, RepairStage};
+use rundir::roster::Roster;
 use rundir::{DeathRecord, ExitRecord, Nanos, RunEvent, RunRecord};
 use stores::system::NodeId;
 use tokio::time::Instant;
 
 use super::clock::RunClock;
 use super::member_log::MemberLog;
-use super::output;
+use super::{limitations, output};
 
 /// How long the report of an exit may take.
 const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
@@ -33,30 +36,30 @@ pub(super) enum ExpectedExit {
     Removed,
 }
 
-/// How far the operator's repair has come when a node exits.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum RepairStage {
-    /// The cluster needs no repair, or works again.
-    None,
-    /// The cluster is down, after an event that calls for its repair.
-    Awaited,
-    Running,
-    /// The repair is done, and the cluster has not yet acknowledged a write.
-    TakingEffect,
+impl From<ExpectedExit> for AllowedExit {
+    fn from(expected: ExpectedExit) -> Self {
+        match expected {
+            ExpectedExit::Started(_) => Self::AtStart,
+            ExpectedExit::Always => Self::Always,
+            ExpectedExit::Removed => Self::AfterRemoval,
+        }
+    }
 }
 
-impl RepairStage {
-    /// Whether an exit is no crash at this stage. A node may give up while it finds no cluster, and the command of a repair may stop
-    /// it. The signal of a crash is never explained.
-    fn explains(self, status: ExitStatus, answered: Answered) -> bool {
-        let has_given_up = status.code().is_some();
-        let is_stopped = matches!(status.signal(), Some(libc::SIGTERM | libc::SIGINT | libc::SIGKILL));
-        match self {
-            Self::None => false,
-            Self::Awaited => has_given_up,
-            Self::Running => has_given_up || is_stopped,
-            Self::TakingEffect => (has_given_up && answered == Answered::Never) || is_stopped,
-        }
+/// An exit with the facts that were known at its time.
+#[derive(Clone)]
+struct NotedExit {
+    node: NodeId,
+    record: ExitRecord,
+    facts: ExitFacts,
+}
+
+impl NotedExit {
+    /// Adds whether the store had removed the node, which it may list only after the exit.
+    fn with_members(&self, roster: &Roster) -> NodeExit {
+        let was_removed_by_store = roster.had_removed(self.node, self.record.at);
+        let facts = ExitFacts { was_removed_by_store, ..self.facts.clone() };
+        NodeExit { record: self.record.clone(), basis: ExitBasis::Facts(facts) }
     }
 }
 
@@ -70,11 +73,7 @@ pub(super) struct Exits {
     /// How many exits were reported, for each host.
     counts: BTreeMap<NodeId, u64>,
     last: BTreeMap<NodeId, Nanos>,
-    unexpected: Vec<(NodeId, ExitRecord)>,
-    excused: Vec<ExitRecord>,
-    after_damage: Vec<ExitRecord>,
-    before_repair: Vec<ExitRecord>,
-    refused_starts: Vec<ExitRecord>,
+    noted: Vec<NotedExit>,
     first_kill_after_sigterm: Option<Nanos>,
 }
 
@@ -93,11 +92,7 @@ impl Exits {
             expected: BTreeMap::new(),
             counts: BTreeMap::new(),
             last: BTreeMap::new(),
-            unexpected: Vec::new(),
-            excused: Vec::new(),
-            after_damage: Vec::new(),
-            before_repair: Vec::new(),
-            refused_starts: Vec::new(),
+            noted: Vec::new(),
             first_kill_after_sigterm: None,
         }
     }
@@ -112,78 +107,54 @@ impl Exits {
         self.expected.retain(|node, when| *when != ExpectedExit::Started(ticket) || refused.contains(node));
     }
 
-    /// An exit is expected only if we asked the process to end, or if a step expects it. An active fault on the node is not enough:
-    /// a node that cannot start again after the fault has exited by itself.
-    fn is_expected(&self, exited: &NodeExited) -> bool {
-        let by_step = match self.expected.get(&exited.node) {
-            Some(ExpectedExit::Always | ExpectedExit::Removed) => true,
-            Some(ExpectedExit::Started(_)) => exited.answered == Answered::Never,
-            None => false,
-        };
-        // A twin may exit when it notices its original. In a scenario, that depends on what the steps wanted.
-        exited.asked.is_some() || by_step || (!self.is_scenario && self.cluster.is_twin(exited.node))
-    }
-
-    /// Whether an undamaged member has exited during its start, and no fault explains that. A scenario
-    /// tolerates failed starts so that it can continue, but its result must still report this one.
-    fn is_unexplained_refusal(&self, exited: &NodeExited) -> bool {
+    /// Returns the facts of the exit.
+    pub(super) fn note(&mut self, now: Nanos, exited: NodeExited, repair: Option<RepairStage>) -> ExitFacts {
         let node = exited.node;
-        exited.answered == Answered::Never
-            && !ended_of_a_fault(exited)
-            && self.expected.get(&node) != Some(&ExpectedExit::Removed)
-            && !(self.cluster.is_damaged(node) || self.cluster.is_twin(node) || self.cluster.is_outside(node))
-    }
-
-    pub(super) fn note(&mut self, now: Nanos, exited: NodeExited, repair: RepairStage) {
-        *self.counts.entry(exited.node).or_default() += 1;
-        self.last.insert(exited.node, now);
-        self.members.note_exit(exited.node);
+        *self.counts.entry(node).or_default() += 1;
+        self.last.insert(node, now);
+        self.members.note_exit(node);
         if exited.was_killed_after_sigterm {
             self.first_kill_after_sigterm.get_or_insert(now);
         }
-        let is_expected = self.is_expected(&exited);
-        if is_expected && !self.is_unexplained_refusal(&exited) {
-            return;
-        }
-        let node = exited.node.to_string();
-        let status = exited.status.to_string();
-        let (last, words) = self.cluster.ending(exited.node);
-        let record = ExitRecord {
-            node: node.clone(),
-            at: now,
-            status: status.clone(),
-            is_by_signal: Some(exited.status.code().is_none()),
-            last,
-            words,
-            is_failed_start: exited.answered == Answered::Never,
+        let facts = ExitFacts {
+            asked: exited.asked,
+            allowed: self.expected.get(&node).copied().map(AllowedExit::from),
+            had_disk_error: exited.disk_errors > 0,
+            was_limited: exited.limits.may_crash_node(),
+            was_damaged: self.cluster.is_damaged(node),
+            was_twin: self.cluster.is_twin(node),
+            was_outside: self.cluster.is_outside(node),
+            is_in_scenario: self.is_scenario,
+            repair,
+            ..facts_of(exited.status)
         };
-        let is_of_fault = ended_of_a_fault(&exited);
-        if repair.explains(exited.status, exited.answered) && !is_of_fault {
-            self.before_repair.push(record);
-        } else if is_expected {
-            // Of the expected exits, only an unexplained refusal to start gets this far.
-            self.refused_starts.push(record);
-        } else if is_of_fault {
-            self.excused.push(record);
-        } else if self.cluster.is_damaged(exited.node) {
-            self.after_damage.push(record);
-        } else {
-            self.announce(&exited, RunEvent::NodeExited { at: now, node, status }, now);
-            self.unexpected.push((exited.node, record));
+        let mut record = record_of(node, now, exited.status, exited.answered == Answered::Never);
+        let excuse = facts.excuse(&record);
+        // Reading the logs at each kill would hold up the event loop.
+        if excuse != Some(ExitExcuse::Expected) {
+            (record.last, record.words) = self.cluster.ending(node);
         }
+        let exit = NotedExit { node, record, facts: facts.clone() };
+        if excuse.is_none() {
+            self.announce(exit.clone());
+        }
+        self.noted.push(exit);
+        facts
     }
 
     /// Reports a crash, which may end the run early. A node may also exit on purpose when it learns that the store has removed it,
     /// so the report of an exit without a signal waits for the store's list of members.
-    fn announce(&self, exited: &NodeExited, event: RunEvent, at: Nanos) {
-        if exited.status.code().is_none() || !self.members.can_ask_store() {
+    fn announce(&self, exit: NotedExit) {
+        let ExitRecord { at, node, status, .. } = exit.record.clone();
+        let event = RunEvent::NodeExited { at, node, status };
+        if !exit.record.has_exit_code() || !self.members.can_ask_store() {
             return output::event(&event);
         }
-        let (members, node) = (Arc::clone(&self.members), exited.node);
-        members.note_own_exit(node, at);
+        let members = Arc::clone(&self.members);
+        members.note_own_exit(exit.node, at);
         tokio::spawn(async move {
             members.await_list().await;
-            if !members.roster().had_removed(node, at) {
+            if exit.with_members(&members.roster()).excuse().is_none() {
                 output::event(&event);
             }
         });
@@ -192,7 +163,7 @@ impl Exits {
     /// Waits for the reports of all processes that have exited. A step or a probe may see an exit a moment before it is reported.
     pub(super) async fn note_outstanding(
         &mut self,
-        repair: RepairStage,
+        repair: Option<RepairStage>,
         mut next_report: impl AsyncFnMut() -> Option<NodeExited>,
     ) {
         let deadline = Instant::now() + REPORT_TIMEOUT;
@@ -210,7 +181,7 @@ impl Exits {
     /// Whether the node has violated `nodes-stay-up`.
     pub(super) fn has_crashed(&self, node: NodeId) -> bool {
         let roster = self.members.roster();
-        self.unexpected.iter().any(|(exited, exit)| *exited == node && !roster.had_removed(node, exit.at))
+        self.noted.iter().any(|exit| exit.node == node && exit.with_members(&roster).excuse().is_none())
     }
 
     pub(super) fn restarts(&self) -> u64 {
@@ -224,10 +195,7 @@ impl Exits {
 
     /// Puts all exits so far into the record, with the roster and the deaths of the nodes' other processes.
     pub(super) fn update(&self, record: &mut RunRecord) {
-        record.breakpoint_doubt = self.cluster.breakpoint_doubt();
-        record.filled_disk = self.cluster.filled_disk();
-        record.nearly_filled_disk = self.cluster.nearly_filled_disk();
-        record.interruptible_node = self.cluster.interruptible_node();
+        limitations::renew_for_exits(record, &self.cluster);
         let death = |death: ProcessDeath| DeathRecord {
             node: death.node,
             at: self.clock.at(death.at),
@@ -236,51 +204,40 @@ impl Exits {
             is_crash: death.is_crash,
             is_excused: death.excused,
         };
-        // The store may list a removal only after the exit, so each update sorts all exits anew.
         let roster = self.members.roster();
-        record.unexpected_exits.clear();
-        record.exits_after_removal.clear();
-        for (node, exit) in self.unexpected.iter().cloned() {
-            if roster.had_removed(node, exit.at) {
-                record.exits_after_removal.push(exit);
-            } else {
-                record.unexpected_exits.push(exit);
-            }
-        }
+        record.exits = self.noted.iter().map(|exit| exit.with_members(&roster)).collect();
         record.roster = Some(roster);
-        record.excused_exits.clone_from(&self.excused);
-        record.exits_after_damage.clone_from(&self.after_damage);
-        record.exits_before_repair.clone_from(&self.before_repair);
-        record.refused_starts.clone_from(&self.refused_starts);
         record.exits_of_new_members = Some(self.cluster.exits_of_new_members());
         record.first_kill_after_sigterm = self.first_kill_after_sigterm;
         record.deaths = self.cluster.process_deaths().into_iter().map(death).collect();
-        record.may_lack_deaths = !self.cluster.sees_all_deaths();
     }
 }
 
-/// Whether a fault may explain the exit: the node was signalled, its disk failed, or it was refused descriptors or memory.
-pub(super) fn ended_of_a_fault(exited: &NodeExited) -> bool {
-    exited.asked.is_some() || exited.disk_errors > 0 || exited.limits.may_crash_node()
+/// The exit of a node before its cluster was up. Nothing excuses it, because a launch goes on after the exits that a fault causes.
+pub(super) fn in_first_start(cluster: &Cluster, node: NodeId, at: Nanos, status: ExitStatus) -> NodeExit {
+    let record = ExitRecord {
+        last: cluster.last_output(node),
+        words: cluster.exit_message(node),
+        ..record_of(node, at, status, !cluster.was_ready(node))
+    };
+    NodeExit { record, basis: ExitBasis::Facts(facts_of(status)) }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::RepairStage::{Awaited, Running, TakingEffect};
-    use super::*;
-
-    /// The stages that explain an exit with this status of `wait`.
-    fn stages(status: i32, answered: Answered) -> Vec<RepairStage> {
-        let all = [RepairStage::None, Awaited, Running, TakingEffect];
-        all.into_iter().filter(|stage| stage.explains(ExitStatus::from_raw(status), answered)).collect()
+/// The record of an exit, without the lines of its logs.
+fn record_of(node: NodeId, at: Nanos, status: ExitStatus, is_failed_start: bool) -> ExitRecord {
+    ExitRecord {
+        node: node.to_string(),
+        at,
+        status: status.to_string(),
+        is_by_signal: Some(status.code().is_none()),
+        last: String::new(),
+        words: None,
+        is_failed_start,
     }
+}
 
-    #[test]
-    fn a_repair_explains_giving_up_and_being_stopped_but_no_crash() {
-        const EXIT_1: i32 = 1 << 8;
-        assert_eq!(stages(EXIT_1, Answered::Never), [Awaited, Running, TakingEffect]);
-        assert_eq!(stages(EXIT_1, Answered::Once), [Awaited, Running]);
-        assert_eq!(stages(libc::SIGTERM, Answered::Never), [Running, TakingEffect]);
-        assert!(stages(libc::SIGABRT, Answered::Never).is_empty());
-    }
+/// The facts that follow from the status alone.
+fn facts_of(status: ExitStatus) -> ExitFacts {
+    let signal = status.signal().and_then(|number| Signal::try_from(number).ok());
+    ExitFacts { signal: signal.map(|signal| signal.as_str().to_owned()), ..ExitFacts::default() }
 }

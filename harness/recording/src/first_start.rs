@@ -10,12 +10,12 @@ use cluster::control::{ClusterControl, ProcessState};
 use nemesis::claims::FaultId;
 use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
 use rundir::plan::Plan;
-use rundir::{CrashEffect, ExitRecord, RunRecord, Unformed};
+use rundir::{CrashEffect, RunRecord, Unformed};
 
 use super::clock::RunClock;
 use super::error::{RecordingError, Result};
 use super::faults::{FaultExecutor, FaultRequest};
-use super::points;
+use super::{exits, points};
 
 /// Begins the faults of the first start.
 pub(super) async fn begin(plan: &Plan, cluster: &Cluster, faults: &Arc<FaultExecutor>) -> Result {
@@ -76,15 +76,7 @@ pub(super) fn after_failure(
         StartError::Exited(node, status, _)
             if has_faults || (cluster.was_ready(node) && !status.success()) =>
         {
-            record.unexpected_exits.push(ExitRecord {
-                node: node.to_string(),
-                at: clock.now(),
-                status: status.to_string(),
-                is_by_signal: Some(status.code().is_none()),
-                last: cluster.last_output(node),
-                words: cluster.exit_message(node),
-                is_failed_start: !cluster.was_ready(node),
-            });
+            record.exits.push(exits::in_first_start(cluster, node, clock.now(), status));
         }
         StartError::Silent(node, waited, _) if has_faults => {
             let why = format!("{node} was not ready within {} s of the last fault", waited.as_secs());

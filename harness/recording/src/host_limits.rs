@@ -9,7 +9,7 @@ use std::sync::OnceLock;
 use cluster::cluster::Cluster;
 use cluster::running_clock;
 use rundir::layout::RunDir;
-use rundir::{EndRecord, Overload, RunRecord, log_tail, mentions_space};
+use rundir::{EndRecord, Limitation, Overload, RunRecord, log_tail, mentions_space};
 
 use super::clock::RunClock;
 
@@ -36,18 +36,31 @@ pub(super) fn write(
     clock: RunClock,
     dir: &RunDir,
 ) -> io::Result<()> {
-    record.low_host_disk = cluster.low_host_disk(&|instant| clock.at(instant));
-    record.overload = record.overload.or(OVERLOAD.get().copied());
+    let low_disk = cluster.low_host_disk(&|instant| clock.at(instant));
+    record.limitations.retain(|known| !matches!(known, Limitation::LowHostDisk(_)));
+    record.limitations.extend(low_disk.map(Limitation::LowHostDisk));
+    note_overload(record, OVERLOAD.get().copied());
     dir.write_record(record)
 }
 
 /// Ends the record of a cluster that has not come up in time, if an overload explains that. Returns whether one does.
 pub(super) fn blame_overload(record: &mut RunRecord) -> bool {
-    record.overload = record.overload.or_else(running_clock::overload);
-    if record.overload.is_some() {
+    note_overload(record, running_clock::overload());
+    if has_overload(record) {
         record.end = EndRecord::Interrupted;
     }
-    record.overload.is_some()
+    has_overload(record)
+}
+
+pub(super) fn has_overload(record: &RunRecord) -> bool {
+    record.limitations.iter().any(|known| matches!(known, Limitation::Overload(_)))
+}
+
+/// Keeps the first overload of a run.
+fn note_overload(record: &mut RunRecord, overload: Option<Overload>) {
+    if !has_overload(record) {
+        record.limitations.extend(overload.map(Limitation::Overload));
+    }
 }
 
 /// Says that the host's disk may have caused this failure of a cluster without faults, if so. `directory` has its `nodes`.

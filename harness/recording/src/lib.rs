@@ -21,6 +21,7 @@ mod inferred;
 mod interventions;
 mod key_suffix;
 mod leaders;
+mod limitations;
 mod loads;
 mod majority_watch;
 mod member_log;
@@ -221,7 +222,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     let mut written = host_limits::write(&mut record, &cluster, clock, &dir);
     let mut probes = timeline.into_probes(&plan);
     let is_complete = result == Ok(RunEnd::Complete);
-    if is_complete && !args.keep_running && record.filled_disk.is_none() {
+    if is_complete && !args.keep_running && !limitations::has_filled_disk(&record) {
         probes.examine(&mut record).await;
         written = host_limits::write(&mut record, &cluster, clock, &dir);
     }
@@ -239,7 +240,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     if let Some((coverage, at_start)) = coverage.zip(at_start) {
         written = written.and(write_coverage(&dir, &coverage, at_start));
     }
-    if is_complete && args.keep_running && record.overload.is_none() {
+    if is_complete && args.keep_running && !host_limits::has_overload(&record) {
         keep(&cluster, outside).await?;
     }
     cluster.stop_all(STOP_GRACE).await;
@@ -376,7 +377,7 @@ fn explain_failed_warm_up(
     unprepared: Option<String>,
     record: &mut RunRecord,
 ) -> Option<RecordingError> {
-    if let Some(disk) = record.filled_disk.or(record.nearly_filled_disk) {
+    if let Some(disk) = limitations::small_disk(record) {
         return Some(RecordingError::Setup(disk.to_string()));
     }
     let errors = timeline.warm_up_errors();

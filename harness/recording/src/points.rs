@@ -6,6 +6,7 @@ use rundir::{CrashPointHitRecord, Lack, PointRecord, RunRecord};
 
 use super::clock::RunClock;
 use super::error::{RecordingError, Result};
+use super::limitations;
 
 /// A run that only wants to learn the points does without them where the host refuses.
 pub(super) fn watch(plan: &Plan) -> Result<CrashPoints> {
@@ -30,7 +31,7 @@ pub(super) fn prepare_files(plan: &Plan, is_live: bool, cluster: &Cluster) {
     }
 }
 
-/// A record with nothing but the crash points, their hits, the stalls, and the data that faults have missed.
+/// A record with nothing but the crash points, their hits, the stalls, and the limitations that any run can have.
 pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
     let points =
         cluster.passes().into_iter().map(|((point, stage), passes)| PointRecord { point, stage, passes });
@@ -50,15 +51,8 @@ pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
         stalled_lines: with_lines.map(|stall| (stall.place, stall.lines)).collect(),
         points: points.collect(),
         strikes: hits.collect(),
-        unreached_data: cluster.unreached_data(),
-        possibly_unreached_data: cluster.possibly_unreached_data(),
-        are_disks_unused: cluster.are_disks_unused(),
-        filled_disk: cluster.filled_disk(),
-        nearly_filled_disk: cluster.nearly_filled_disk(),
-        interruptible_node: cluster.interruptible_node(),
-        is_reach_unknown: cluster.is_reach_unknown(),
         stalled_places: stalled.collect(),
-        has_stalls_in_stripped_file: cluster.has_stalls_in_stripped_file(),
+        limitations: limitations::of_any_run(cluster),
         ..RunRecord::empty()
     }
 }

@@ -50,7 +50,7 @@ use super::audit_tasks::AuditTasks;
 use super::census::{Baseline, BaselineState};
 use super::clock::RunClock;
 use super::entries::{Entered, Entries};
-use super::exits::{Exits, ended_of_a_fault};
+use super::exits::Exits;
 use super::faults::FaultExecutor;
 use super::guests::{GuestEvent, Guests};
 use super::leaders::LeaderWatch;
@@ -250,12 +250,11 @@ impl Timeline {
             serving_before_faults: state.baseline.result.as_ref().map(|baseline| baseline.count.clone()),
             restarts: Some(self.exits.restarts()),
             freezes: self.clock.freezes(self.state.freezes.start),
-            skipped_log_bytes: self.cluster.skipped_log_bytes(),
-            unscaled_time: self.cluster.unscaled_time(),
             log_lines: self.watch.as_ref().map_or(0, |watch| watch.log_lines),
             guests: self.guests.as_ref().map(Guests::record),
             ..super::points::record(&self.cluster, self.clock)
         };
+        super::limitations::note_end_of_history(&mut record, &self.cluster);
         self.exits.update(&mut record);
         record.note_timer_delay(self.timer_delay.mean_ns());
         record
@@ -450,14 +449,16 @@ impl Timeline {
     }
 
     fn exited(&mut self, now: Nanos, exited: NodeExited) -> Result<Option<RunEnd>> {
-        self.exits.note(now, exited, self.repair_stage());
+        let facts = self.exits.note(now, exited, self.repair_stage());
         self.state.ready_since.remove(&exited.node);
         self.watch_majority(now);
         // After a quick restart, its last view would still be fresh, and faults would take it for the leader.
         if let Some((view, _)) = self.state.views.get_mut(&exited.node) {
             view.role = None;
         }
-        self.bring_back(exited);
+        if facts.is_of_fault() {
+            self.bring_back(exited.node);
+        }
         if let Some(watch) = &mut self.watch {
             watch.exited(&exited, now)?;
         }
@@ -689,11 +690,11 @@ impl Timeline {
 
     /// Restarts a node that has exited because of a fault that was already over, since a program may take a
     /// while to exit. In a scenario, only the steps start nodes until the healing begins.
-    fn bring_back(&self, exited: NodeExited) {
+    fn bring_back(&self, node: NodeId) {
         let healing = self.state.phases.last().is_some_and(|last| last.phase >= Phase::Healing);
-        if ended_of_a_fault(&exited) && (self.scripted.is_none() || healing) && !self.state.is_intervening {
+        if (self.scripted.is_none() || healing) && !self.state.is_intervening {
             let faults = self.faults.clone();
-            tokio::spawn(async move { faults.bring_back(exited.node).await });
+            tokio::spawn(async move { faults.bring_back(node).await });
         }
     }
 }

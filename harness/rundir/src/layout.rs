@@ -3,8 +3,8 @@
 //! Invariant: everything that judgement needs is in here, so that `raftcheck check DIR` gives the same verdict as the
 //! run did. Files that grow during the run are JSON lines, so that a run cut off at any byte is still readable.
 //!
-//! Between releases: `plan.json` and `run.json` name the format of the whole directory, and `env.json` the release that wrote
-//! it, in every release. A directory of a newer format is not opened, so nothing in it is judged in part or written over.
+//! Between releases: `plan.json` and `run.json` name their formats, and `env.json` the release that wrote them, in every
+//! release. If either format is newer, the directory is not opened, so nothing in it is judged in part or written over.
 
 use std::fs::{self, File, TryLockError};
 use std::io;
@@ -18,8 +18,12 @@ use serde::{Deserialize, Serialize, Serializer};
 pub use util::files::named;
 use util::{files, output_folder, shell};
 
+use crate::older_releases::record::Format1;
 use crate::plan::Plan;
-use crate::{FaultLine, FaultSpan, RunRecord, Started, StepRecord, TrafficSample};
+use crate::{
+    ExitRecord, FaultLine, FaultSpan, Limitation, RunRecord, Started, StepRecord, TrafficSample,
+    UnreachedData,
+};
 
 /// The file of the [`Plan`]. A directory that has it is a run directory.
 pub const PLAN: &str = "plan.json";
@@ -29,8 +33,11 @@ const STARTED: &str = "started.json";
 /// The log of the recording process itself. It is locked as long as that process lives.
 const LOG: &str = "harness.log";
 
-/// The version of the run directory's layout and of all files in it. A newer one is refused.
+/// The version of the run directory's layout and of all files in it that have no number of their own. A newer one is refused.
 pub const FORMAT: u32 = 1;
+
+/// The format of `run.json`. A release that reads only format 1 would miss the limitations, and so accuse a store of them.
+pub(crate) const RECORD_FORMAT: u32 = 2;
 
 /// A run directory that exists.
 #[derive(Clone, Debug)]
@@ -88,15 +95,15 @@ impl RunDir {
         struct Head {
             format: u32,
         }
-        for name in [PLAN, RECORD] {
+        for (name, newest) in [(PLAN, FORMAT), (RECORD, RECORD_FORMAT)] {
             // If the file cannot be read at all, its reader reports that.
             let Ok(Head { format }) = parse_file(&self.file(name)) else { continue };
-            if format > FORMAT {
+            if format > newest {
                 let release = self.release().unwrap_or_else(|| "a newer release".to_owned());
                 return Err(io::Error::new(
                     io::ErrorKind::Unsupported,
                     format!(
-                        "{name} has format {format}, and this release, raftcheck {RELEASE}, reads up to format {FORMAT}. The \
+                        "{name} has format {format}, and this release, raftcheck {RELEASE}, reads up to format {newest}. The \
                          recording was not changed: judge it with the release that wrote it, {release}, or a later one"
                     ),
                 ));
@@ -171,11 +178,23 @@ impl RunDir {
 
     /// Fails with `NotFound` if the recording process has not reached the end of the run.
     pub fn record(&self) -> io::Result<RunRecord> {
-        self.read_json(RECORD)
+        let record: RunRecord = self.read_json(RECORD)?;
+        Ok(if record.format <= 1 { self.read_json::<Format1>(RECORD)?.convert(record) } else { record })
     }
 
     pub fn write_record(&self, record: &RunRecord) -> io::Result<()> {
-        self.write_json(RECORD, record)
+        /// The record with the lists that scripts read. Both follow from its other fields, so raftcheck never reads them back.
+        #[derive(Serialize)]
+        struct Stored<'r> {
+            #[serde(flatten)]
+            record: &'r RunRecord,
+            unexpected_exits: Vec<&'r ExitRecord>,
+            #[serde(skip_serializing_if = "Vec::is_empty")]
+            unreached_data: Vec<&'r UnreachedData>,
+        }
+        let unexpected_exits = record.unexpected_exits().collect();
+        let unreached_data = record.limitations.iter().filter_map(Limitation::unreached_data).collect();
+        self.write_json(RECORD, &Stored { record, unexpected_exits, unreached_data })
     }
 
     pub fn started(&self) -> io::Result<Started> {
@@ -285,6 +304,8 @@ mod tests {
     use std::collections::BTreeSet;
     use std::process::{Command, Stdio};
 
+    use serde_json::json;
+
     use super::*;
 
     /// A run directory with these files.
@@ -297,14 +318,34 @@ mod tests {
     #[test]
     fn a_newer_format_is_refused_and_says_which_release_reads_it() {
         let environment = ("env.json", r#"{"format":2,"raftcheck":"77.1.0"}"#);
-        for files in [
-            [("plan.json", r#"{"format":2,"suite":"of tomorrow"}"#), environment],
-            [("plan.json", r#"{"format":1}"#), ("run.json", r#"{"format":2}"#)],
+        for (files, refusal) in [
+            ([("plan.json", r#"{"format":2,"suite":"of tomorrow"}"#), environment], "plan.json has format 2"),
+            ([("plan.json", r#"{"format":1}"#), ("run.json", r#"{"format":3}"#)], "run.json has format 3"),
         ] {
             let error = RunDir::open(recorded(&files).path()).unwrap_err().to_string();
             let by = if files.contains(&environment) { "raftcheck 77.1.0" } else { "a newer release" };
-            assert!(error.contains("has format 2") && error.contains(by), "{error}");
+            assert!(error.contains(refusal) && error.contains(by), "{error}");
         }
+    }
+
+    #[test]
+    fn the_record_lists_the_unexpected_exits_and_the_unreached_data_for_scripts() {
+        let exit = |at: u64| json!({ "node": "n1", "at": at, "status": "exit status: 1", "last": "" });
+        let mut exits = json!([exit(1), exit(2)]);
+        (exits[0]["facts"], exits[1]["facts"]) = (json!({ "was_damaged": true }), json!({}));
+        let data = json!({ "node": 1, "paths": ["/var/kv"] });
+        let record = RunRecord {
+            exits: serde_json::from_value(exits.clone()).unwrap(),
+            limitations: vec![Limitation::UnreachedData(serde_json::from_value(data.clone()).unwrap())],
+            ..RunRecord::empty()
+        };
+        let out = tempfile::tempdir().unwrap();
+        let dir = RunDir::create(out.path(), "s", 1).unwrap();
+        dir.write_record(&record).unwrap();
+        let file: serde_json::Value = dir.read_json(RECORD).unwrap();
+        assert_eq!((&file["format"], &file["exits"]), (&json!(2), &exits));
+        assert_eq!((&file["unexpected_exits"], &file["unreached_data"]), (&json!([exit(2)]), &json!([data])));
+        assert_eq!(json!(dir.record().unwrap()), json!(record));
     }
 
     #[test]

@@ -4,10 +4,12 @@
 //! their types in `checker`, and the ledger has its types in `nemesis`.
 
 pub mod audit;
+pub mod exits;
 mod fault_span;
 pub mod functions;
 pub mod guests;
 pub mod layout;
+mod limitation;
 pub mod loads;
 pub mod log_tail;
 pub mod older_releases;
@@ -25,14 +27,16 @@ use std::path::{Path, PathBuf};
 use checker::history::Op;
 pub use cluster::cluster::{FilledDisk, InterruptibleNode, UnreachedData};
 pub use cluster::control::NewMemberExits;
-use cluster::crash_message::Alarm;
 pub use cluster::host_disks::{LowDisk, mentions_space};
 pub use cluster::points::{CrashEffect, PointName, Side, Stage, fits as point_fits, without_numbers};
 pub use cluster::running_clock::Overload;
 pub use cluster::usage::ResourceUsage;
 pub use cluster::{crash_message, timed_log};
 pub use events::Nanos;
+pub use exits::ExitRecord;
+use exits::NodeExit;
 pub use fault_span::{CRASH_AT, FaultOutcome, FaultSpan, UndoneFault};
+pub use limitation::Limitation;
 use nemesis::target::Effect;
 pub use recovery::{
     Absence, Intervention, NodeRestart, NodeReturn, Outage, OutageEnd, ServingCount, Silence, SilentNode,
@@ -58,10 +62,10 @@ pub const FINAL_WRITES: &str = "between-final-reads";
 /// The first process of the steps' own clients, if a workload runs beside them.
 pub const STEP_PROCESSES_FROM: u64 = 1_000_000_000;
 
-/// The harness's record of a run beside the history: `run.json`.
+/// The harness's record of a run beside the history: `run.json`. Read it with [`layout::RunDir::record`], which converts older formats.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct RunRecord {
-    /// The layout version.
+    /// The format of this file.
     pub format: u32,
     pub end: EndRecord,
     /// Completed calls.
@@ -73,26 +77,12 @@ pub struct RunRecord {
     /// The processor time of the recording process without the nodes, in nanoseconds. Older runs have 0.
     #[serde(default)]
     pub processor_ns: Nanos,
-    /// Nodes that exited although no fault killed them.
-    pub unexpected_exits: Vec<ExitRecord>,
-    /// Nodes that exited because of a fault of their disk, memory or descriptors.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub excused_exits: Vec<ExitRecord>,
-    /// Members that exited while they started, which a step had allowed, although nothing was wrong with their disks.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub refused_starts: Vec<ExitRecord>,
+    /// All exits of nodes, in the order of their times.
+    #[serde(default)]
+    pub exits: Vec<NodeExit>,
     /// The nodes whose stored data a fault has damaged.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub damaged: Vec<NodeId>,
-    /// The exits of those nodes after the damage. They are no violation.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub exits_after_damage: Vec<ExitRecord>,
-    /// The exits of nodes that the store had removed by itself. They are no violation either.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub exits_after_removal: Vec<ExitRecord>,
-    /// The exits of nodes that waited for the operator's repair, or that the repair has stopped. Nor are these a violation.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub exits_before_repair: Vec<ExitRecord>,
     /// The members that a fault had to start more than once after adding them. Older runs have `None`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exits_of_new_members: Option<Vec<NewMemberExits>>,
@@ -167,57 +157,18 @@ pub struct RunRecord {
     /// The processes that died by a signal that the harness did not send, other than the first one of a node.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub deaths: Vec<DeathRecord>,
-    /// Whether a process could not be traced, so that its death would not be among them.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub may_lack_deaths: bool,
-    /// Which node used a timer that did not follow its clocks, and what to do. Such a run has no verdict.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub unscaled_time: Option<String>,
-    /// Which node may have failed because of a breakpoint, and what to do. Such a run has no verdict.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub breakpoint_doubt: Option<String>,
-    /// The data that the disk faults of the run have not reached. Such a run cannot pass.
+    /// The limits of raftcheck and of the host that the run has met. Of two with the same effect, the first gives the reason.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub unreached_data: Vec<UnreachedData>,
-    /// Files that those faults have not reached either, and that may or may not hold data.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub possibly_unreached_data: Option<UnreachedData>,
-    /// Whether there were disk faults, and no node has changed any data on its disk.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub are_disks_unused: bool,
-    /// The disk that was too small for its node. Such a run has no verdict.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub filled_disk: Option<FilledDisk>,
-    /// The disk that its node has found nearly full. That may explain an outage or an exit, but no wrong answer.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub nearly_filled_disk: Option<FilledDisk>,
-    /// The file system of the host that had the least room, if it had little. That may explain the same failures.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub low_host_disk: Option<LowDisk>,
-    /// The overload of the host that has ended the run. Only a wrong answer counts then.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub overload: Option<Overload>,
-    /// A node in which raftcheck may have caused EINTR. If it has logged that error, this explains an outage or an exit.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub interruptible_node: Option<InterruptibleNode>,
-    /// Whether there were disk faults, and the host did not allow a search for such data.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_reach_unknown: bool,
+    pub limitations: Vec<Limitation>,
     /// The places at which threads were stalled, each with the time of its first stall.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub stalled_places: BTreeMap<String, Nanos>,
     /// The lines of the source at which that was, for each place that has debug information.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub stalled_lines: BTreeMap<String, Vec<String>>,
-    /// Whether a fault has had breakpoints for stalls in a file that names only its exported functions.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub has_stalls_in_stripped_file: bool,
     /// How many lines of the nodes' logs were compared with patterns.
     #[serde(default)]
     pub log_lines: u64,
-    /// How many bytes of those logs came too fast to be compared.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub skipped_log_bytes: Option<u64>,
     /// Whether the commit indexes moved after the healing, if that was examined.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub catch_up: Option<CatchUp>,
@@ -291,19 +242,14 @@ impl RunRecord {
     /// The record of a complete run in which nothing happened.
     pub fn empty() -> Self {
         Self {
-            format: crate::layout::FORMAT,
+            format: crate::layout::RECORD_FORMAT,
             end: EndRecord::Complete,
             calls: CallCounts::default(),
             phases: Vec::new(),
             peak_memory_bytes: 0,
             processor_ns: 0,
-            unexpected_exits: Vec::new(),
-            excused_exits: Vec::new(),
-            refused_starts: Vec::new(),
+            exits: Vec::new(),
             damaged: Vec::new(),
-            exits_after_damage: Vec::new(),
-            exits_after_removal: Vec::new(),
-            exits_before_repair: Vec::new(),
             exits_of_new_members: None,
             first_kill_after_sigterm: None,
             recovered_after: None,
@@ -329,23 +275,10 @@ impl RunRecord {
             roster: None,
             returns: Vec::new(),
             deaths: Vec::new(),
-            may_lack_deaths: false,
-            unscaled_time: None,
-            unreached_data: Vec::new(),
-            possibly_unreached_data: None,
-            is_reach_unknown: false,
-            breakpoint_doubt: None,
+            limitations: Vec::new(),
             stalled_places: BTreeMap::new(),
             stalled_lines: BTreeMap::new(),
-            has_stalls_in_stripped_file: false,
             log_lines: 0,
-            skipped_log_bytes: None,
-            are_disks_unused: false,
-            filled_disk: None,
-            nearly_filled_disk: None,
-            low_host_disk: None,
-            overload: None,
-            interruptible_node: None,
             catch_up: None,
             points: Vec::new(),
             strikes: Vec::new(),
@@ -409,51 +342,6 @@ pub struct PhaseRecord {
     pub at: u64,
     /// The number of history events before it.
     pub events: usize,
-}
-
-/// A node that exited by itself.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct ExitRecord {
-    pub node: String,
-    /// When, in nanoseconds since the start of the run.
-    pub at: u64,
-    pub status: String,
-    /// Whether the process died by a signal, and so has no exit code. Older runs have `None`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub is_by_signal: Option<bool>,
-    /// The last lines that it printed.
-    pub last: String,
-    /// The one line that says best why it exited.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub words: Option<String>,
-    /// Whether the process exited before it had answered anything. Older releases did not record this.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub is_failed_start: bool,
-}
-
-impl ExitRecord {
-    /// How the node exited: "crashed (exit status: 1)".
-    pub fn summary(&self) -> String {
-        format!("crashed ({})", self.status)
-    }
-
-    /// Whether the process called `exit`, and did not die by a signal.
-    pub fn has_exit_code(&self) -> bool {
-        self.is_by_signal
-            .map_or_else(|| older_releases::is_exit_code(&self.status), |is_by_signal| !is_by_signal)
-    }
-
-    /// The lines of `last` as the node printed them.
-    pub fn printed_lines(&self) -> impl Iterator<Item = &str> {
-        cluster::logs::quoted_lines(&self.last)
-    }
-
-    /// The crash message, if a long stack trace has pushed it out of `last`.
-    pub fn earlier_crash_message(&self) -> Option<&str> {
-        let alarms = self.printed_lines().map(|line| Alarm::of(line.trim_start()));
-        let highest = alarms.max().unwrap_or(Alarm::None);
-        self.words.as_deref().filter(|message| Alarm::of(message) > highest)
-    }
 }
 
 /// One line of `faults.jsonl`.

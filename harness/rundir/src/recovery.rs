@@ -5,7 +5,7 @@ use stores::repair::RepairCause;
 use stores::system::NodeId;
 
 use crate::roster::Excuse;
-use crate::{ExitRecord, Nanos, Phase, RunRecord};
+use crate::{Nanos, Phase, RunRecord};
 
 /// An outage that outlasted its run, and was examined on the same cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -182,18 +182,7 @@ impl RunRecord {
 
     /// Whether the run ended in its first start, because the cluster did not form or a node exited.
     pub fn has_first_start_failed(&self) -> bool {
-        self.unformed.is_some() || (self.phases.is_empty() && !self.unexpected_exits.is_empty())
-    }
-
-    /// All exits that the harness did not ask for, with or without an excuse.
-    pub fn exits(&self) -> impl Iterator<Item = &ExitRecord> {
-        let explained = [
-            &self.excused_exits,
-            &self.exits_after_damage,
-            &self.exits_after_removal,
-            &self.exits_before_repair,
-        ];
-        [&self.unexpected_exits].into_iter().chain(explained).chain([&self.refused_starts]).flatten()
+        self.unformed.is_some() || (self.phases.is_empty() && self.first_unexpected_exit().is_some())
     }
 
     pub fn repair(&self) -> Option<&Intervention> {

@@ -212,7 +212,7 @@ fn injections<'r>(whole: &Suite, recorded: &'r Recorded, until: u64) -> Option<V
     let record = recorded.record.as_ref()?;
     let mut injections: Vec<_> = record.strikes.iter().filter(|injection| injection.at <= until).collect();
     let unready = record.unformed.as_ref().and_then(|unformed| Some(unformed.node?.to_string()));
-    let victim = record.unexpected_exits.first().map(|exit| exit.node.clone()).or(unready);
+    let victim = record.first_unexpected_exit().map(|exit| exit.node.clone()).or(unready);
     injections.sort_by_key(|injection| injection.nodes.iter().any(|node| Some(node.to_string()) == victim));
     Some(injections)
 }

@@ -159,7 +159,7 @@ impl Recorded {
 /// When the violation of a check was complete. Of the nodes that crash, the first one counts.
 pub fn time_of(check: &Check, record: Option<&RunRecord>) -> Option<u64> {
     if check.name == NODES_STAY_UP
-        && let Some(exit) = record.and_then(|record| record.unexpected_exits.first())
+        && let Some(exit) = record.and_then(|record| record.first_unexpected_exit())
     {
         return Some(exit.at);
     }

@@ -109,6 +109,7 @@ impl Sought for SameViolation<'_> {
 }
 
 fn crash_messages(judged: &Judged, record: Option<&RunRecord>) -> Vec<String> {
-    let exits = record.iter().flat_map(|record| &record.unexpected_exits).filter(|exit| exit.words.is_some());
+    let exits =
+        record.iter().flat_map(|record| record.unexpected_exits()).filter(|exit| exit.words.is_some());
     exits.map(|exit| StoreMessage::from_exit(&judged.directory, exit).message).collect()
 }

@@ -22,11 +22,9 @@ fn a_node_crashes_when_it_enters_a_function_also_an_inlined_one() {
         run(&place, "plain", &plan(&crash)).exits(0);
         let record = json(&place.only_run().join("run.json"));
         assert_eq!(record["strikes"][0]["point"], format!("enter {function}"), "{record}");
-        assert_eq!(
-            (record["restarts"].as_u64(), record.get("breakpoint_doubt")),
-            (Some(1), None),
-            "{record}"
-        );
+        assert_eq!(record["restarts"], 1, "{record}");
+        let mut limitations = record["limitations"].as_array().into_iter().flatten();
+        assert!(limitations.all(|limitation| limitation["kind"] != "breakpoint"), "{record}");
     }
 }
 

@@ -76,7 +76,7 @@ fn covered_file(search: &Search<'_>) -> Option<TempPath> {
 }
 
 fn is_in_doubt(judged: &Judged) -> bool {
-    run_files::record(judged).is_some_and(|record| record.breakpoint_doubt.is_some())
+    run_files::record(judged).is_some_and(|record| judge::blames_breakpoints(&record))
 }
 
 /// Whether a run has failed in a way that a breakpoint could explain.

@@ -164,9 +164,8 @@ impl Hunt<'_> {
         {
             state.add_undecided(&judged.headline, run);
             // The judge has dropped the checks of such a run, although its crash may be the store's own.
-            let interruptible = record.as_ref().and_then(|record| record.interruptible_node);
             state.summary.has_failure_after_eintr |=
-                judged.checks.is_empty() && interruptible.is_some_and(|node| node.has_logged_eintr);
+                judged.checks.is_empty() && record.as_ref().is_some_and(judge::blames_eintr);
         }
         if state.summary.refers_to(judged) {
             run.keep();

@@ -6,6 +6,7 @@
 use checker::trace::{SnapshotState, Trace, TracedNode};
 use checker::verdict::{Evidence, Verdict};
 use events::{Followed, Happening};
+use rundir::exits::ExitExcuse;
 use script::model::Script;
 use stores::system::Role;
 use suite::{Behaviour, ClaimedEvent, When};
@@ -97,7 +98,7 @@ struct Seen {
 
 fn exits(recorded: &RecordedRun) -> Result<Vec<Seen>, String> {
     let record = recorded.record.as_ref().ok_or("the run ended without a record of the nodes that exited")?;
-    let seen = record.unexpected_exits.iter().chain(&record.exits_after_damage).map(|exit| Seen {
+    let seen = record.unexpected_exits().chain(record.excused_exits(ExitExcuse::Damage)).map(|exit| Seen {
         at: exit.at,
         node: exit.node.clone(),
         term: None,

@@ -8,6 +8,8 @@ use rundir::RunRecord;
 use serde::{Deserialize, Serialize};
 use suite::{FaultPlan, Suite};
 
+use crate::limitations::{self, Effect, Unseen};
+
 /// What a program has revealed about the functions in which threads were stalled, the least first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -24,7 +26,7 @@ impl SymbolLevel {
             None
         } else if !record.stalled_lines.is_empty() {
             Some(Self::DebugInformation)
-        } else if record.has_stalls_in_stripped_file {
+        } else if limitations::reason(record, Effect::Hides(Unseen::Functions)).is_some() {
             Some(Self::Exports)
         } else {
             Some(Self::Symbols)

@@ -19,10 +19,10 @@ use suite::{CheckUse, Expect, Language, Suite};
 use util::exit::Exit;
 
 use super::clients::is_observation;
-use super::vacuity::{possibly_unreached_data, unknown_reach};
 use super::{Exercised, Item, NotTested, Omission};
 use crate::evidence::RecordedRun;
 use crate::judged::{Check, Judged};
+use crate::limitations::{self, Effect, Unseen};
 use crate::{RECOVERS, Resource, leases, recovery, reported};
 
 /// Faults alone can keep a few calls of a function from succeeding.
@@ -61,12 +61,10 @@ pub(crate) fn omissions(
 
 /// What the recorder itself could not find out: whether a node came back, and whether the disk faults reached all data.
 pub(crate) fn of_record(suite: &Suite, record: &RunRecord) -> Vec<Omission> {
-    let gaps = [
-        (Item::PartOfCheck(RECOVERS.to_owned()), recovery::unexplained_refusals(suite, record)),
-        (Item::DiskData, unknown_reach(record).map(str::to_owned)),
-        (Item::DiskData, possibly_unreached_data(record)),
-    ];
-    gaps.into_iter().filter_map(|(item, why)| Some(Omission::unjudged(item, why?))).collect()
+    let of_nodes = recovery::unexplained_refusals(suite, record)
+        .map(|why| Omission::unjudged(Item::PartOfCheck(RECOVERS.to_owned()), why));
+    let of_data = limitations::reasons(record, Effect::Hides(Unseen::Data));
+    of_nodes.into_iter().chain(of_data.map(|why| Omission::unjudged(Item::DiskData, why))).collect()
 }
 
 /// What keeps the verdicts of a judged run from being evidence.

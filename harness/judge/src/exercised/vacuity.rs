@@ -7,10 +7,11 @@ use std::collections::BTreeSet;
 
 use checker::history::{Operation, visible};
 use rundir::plan::Plan;
-use rundir::{FaultOutcome, FaultSpan, Nanos, RunRecord};
+use rundir::{FaultOutcome, FaultSpan, Nanos};
 
 use super::{Exercised, Skipped};
 use crate::evidence::RecordedRun;
+use crate::limitations::{Effect, reason};
 
 /// If a fault was skipped this often for one reason and never installed, that is not bad luck.
 const SKIPS_MIN: u64 = 3;
@@ -20,16 +21,10 @@ const RECOVERY_NS: Nanos = 1_000_000_000;
 /// Why the disk faults of a run prove nothing: the store keeps its data elsewhere, in memory, or where the watch of files does not see it.
 pub(super) fn unreached_data(recorded: &RecordedRun) -> Option<String> {
     let record = recorded.record.as_ref()?;
-    if let Some(data) = record.unreached_data.first() {
-        return Some(format!(
-            "{data}. The disk faults did not reach those files, so move them to `{{data}}`. If they hold no data, list them under `not-data`"
-        ));
-    }
     let is_acknowledged_write = |call: Operation<'_>| call.reply().is_some() && workloads::is_write(call.op);
-    (record.are_disks_unused && recorded.history.operations().any(is_acknowledged_write)).then(|| {
-        "the store acknowledged writes, but changed no data in `{data}`, so the disk faults had nothing to lose. \
-         If it keeps its data elsewhere, move that to `{data}`"
-            .to_owned()
+    reason(record, Effect::PreventsPass).or_else(|| {
+        reason(record, Effect::PreventsPassAfterWrites)
+            .filter(|_| recorded.history.operations().any(is_acknowledged_write))
     })
 }
 
@@ -70,23 +65,6 @@ pub(crate) fn untested_faults(plan: &Plan, recorded: &RecordedRun) -> Option<Str
     (plan.demands.every_fault && recorded.is_whole() && !never.is_empty()).then(|| {
         format!("this run says nothing about these faults of the suite: {}", Vec::from_iter(never).join(", "))
     })
-}
-
-/// A remark on disk faults that may have missed the data.
-pub fn unknown_reach(record: &RunRecord) -> Option<&'static str> {
-    let remark = "not checked: whether the disk faults reached all data of the nodes. That needs seccomp, and no RAFTCHECK_TRACER=off";
-    record.is_reach_unknown.then_some(remark)
-}
-
-/// A remark on files that may be a journal. With known data beyond the faults, the run is vacuous anyway.
-pub(crate) fn possibly_unreached_data(record: &RunRecord) -> Option<String> {
-    let files = record.possibly_unreached_data.as_ref().filter(|_| record.unreached_data.is_empty())?;
-    Some(format!(
-        "not checked: whether {} keeps data in {}, which the disk faults did not reach. A `kill` in the suite can show that. \
-         If those files hold no data, list them under `not-data`",
-        files.node,
-        visible(&files.paths.join(", "))
-    ))
 }
 
 fn was_installed(kind: &str, spans: &[FaultSpan]) -> bool {

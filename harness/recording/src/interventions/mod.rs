@@ -13,6 +13,7 @@ use cluster::cluster::Cluster;
 use cluster::control::{ClusterControl, NodeSignal, ProcessState};
 use cluster::running_clock::RunningInstant;
 use director::{DirectorEvent, RunEnd};
+use rundir::exits::RepairStage;
 use rundir::{Intervention, Nanos, RunEvent};
 use stores::described::Keeps;
 use stores::error::ControlError;
@@ -21,7 +22,6 @@ use suite::Expect;
 
 use self::repair_need::RepairNeed;
 use crate::error::Result;
-use crate::exits::RepairStage;
 use crate::output;
 use crate::timeline::{Incoming, Timeline};
 
@@ -91,17 +91,17 @@ impl Timeline {
     }
 
     /// How far the repair has come, for a node that exits now.
-    pub(super) fn repair_stage(&self) -> RepairStage {
+    pub(super) fn repair_stage(&self) -> Option<RepairStage> {
         let state = &self.state;
         let is_repaired = state.interventions.iter().any(|done| matches!(done, Intervention::Repair { .. }));
         if !state.has_begun_repair {
-            if self.may_await_repair() { RepairStage::Awaited } else { RepairStage::None }
+            self.may_await_repair().then_some(RepairStage::Awaited)
         } else if !is_repaired {
-            RepairStage::Running
+            Some(RepairStage::Running)
         } else if state.recovered_after.is_none() {
-            RepairStage::TakingEffect
+            Some(RepairStage::TakingEffect)
         } else {
-            RepairStage::None
+            None
         }
     }
 }

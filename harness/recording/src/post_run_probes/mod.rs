@@ -26,7 +26,7 @@ use suite::Expect;
 pub(super) use self::majority::ReplicaProgress;
 use super::census::Baseline;
 use super::clock::RunClock;
-use super::exits::{Exits, RepairStage};
+use super::exits::Exits;
 use super::member_log::MemberLog;
 use super::output::{self, PROGRESS_EVERY};
 use super::prober::Prober;
@@ -132,7 +132,7 @@ impl InterruptibleWait {
                     LateEvent::Interrupted => self.is_interrupted = true,
                     LateEvent::Exited(exited) => {
                         self.read_logs();
-                        self.exits.note(self.clock.now(), exited, RepairStage::None);
+                        self.exits.note(self.clock.now(), exited, None);
                     }
                 },
                 _ = progress.tick() => {
@@ -161,14 +161,15 @@ impl InterruptibleWait {
             LateEvent::Interrupted => None,
             LateEvent::Exited(exited) => Some(exited),
         };
-        self.exits.note_outstanding(RepairStage::None, next_report).await;
+        self.exits.note_outstanding(None, next_report).await;
         self.exits.update(record);
         if let Ok(Some(watch)) = &self.logs {
             watch.include_open_lines();
         }
         self.read_logs();
         if let Some(watch) = self.logs? {
-            (record.log_lines, record.skipped_log_bytes) = (watch.log_lines, watch.skipped_log_bytes());
+            record.log_lines = watch.log_lines;
+            crate::limitations::note_skipped_logs(record, watch.skipped_log_bytes());
         }
         Ok(())
     }

@@ -39,7 +39,7 @@ struct RunData<'r> {
     /// The bytes of the memory budget that `recording` leaves for building the page.
     room: usize,
     faults: &'r [FaultSpan],
-    exits: &'r [ExitRecord],
+    exits: Vec<&'r ExitRecord>,
     phases: &'r [PhaseRecord],
     /// `env.json`.
     environment: &'r serde_json::Value,
@@ -57,7 +57,7 @@ pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
         recording: &recorded.history,
         room: *room,
         faults: &recorded.faults.spans,
-        exits: recorded.record.as_ref().map_or(&[], |record| &record.unexpected_exits),
+        exits: recorded.record.iter().flat_map(|record| record.unexpected_exits()).collect(),
         phases: recorded.record.as_ref().map_or(&[], |record| &record.phases),
         environment: &environment,
     });

@@ -219,7 +219,9 @@ impl Violation {
     fn of(check: &Check, counterexample: &Counterexample, judgement: &Judgement) -> Self {
         let judged = &judgement.judged;
         let exits = match &judgement.recorded.record {
-            Some(record) if check.name == judge::NODES_STAY_UP => record.unexpected_exits.clone(),
+            Some(record) if check.name == judge::NODES_STAY_UP => {
+                record.unexpected_exits().cloned().collect()
+            }
             _ => Vec::new(),
         };
         let proof = counterexample.evidence.clone();

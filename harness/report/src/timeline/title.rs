@@ -8,7 +8,7 @@ use super::message;
 
 pub(super) fn of_violation(check: &Check, found: &Counterexample, judgement: &Judgement) -> String {
     let recorded = &judgement.recorded;
-    let exit = recorded.record.as_ref().and_then(|record| record.unexpected_exits.first());
+    let exit = recorded.record.as_ref().and_then(|record| record.first_unexpected_exit());
     if check.name == judge::NODES_STAY_UP
         && let Some(exit) = exit
     {

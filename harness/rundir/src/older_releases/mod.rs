@@ -1,9 +1,10 @@
-//! Reads facts from the sentences in the files of older releases, which had no fields for them.
+//! Reads facts from the sentences in the files of older releases, which had no fields for them. `record` converts their `run.json`.
 //!
 //! Invariant: no other code takes one of raftcheck's sentences apart. The phrases here are those that the older releases wrote, so
 //! they never follow a change of wording. A caller comes here only if the field for the fact is absent.
 
 pub mod phrases;
+pub(crate) mod record;
 
 use stores::system::NodeId;
 
