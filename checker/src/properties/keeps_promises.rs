@@ -10,9 +10,10 @@
 //! The reader of a violation sees the promise and the event that broke it. Reference: Ongaro & Ousterhout, figure 2.
 
 use rustc_hash::FxHashSet;
+use vocabulary::event::{EventKind, EventKinds};
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{Boot, PackedTrace, TraceEvent, TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
@@ -22,12 +23,18 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node keeps its vote and its acknowledged entries, and serves no leader of an earlier term.",
     example: "checks: [keeps-promises]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[
+        EventKind::Boot,
+        EventKind::Role,
+        EventKind::Vote,
+        EventKind::Ack,
+        EventKind::Truncate,
+    ])),
+    shows: Harm::BrokenRule,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut nodes = vec![Promises::default(); trace.nodes.len()];
     // The terms in which each node stood for election or led.

@@ -11,7 +11,7 @@
 use rustc_hash::FxHashMap;
 
 use super::sessions::{SessionIndex, changes, saw};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, ProcessId};
 use crate::linearizability::describe;
 use crate::params::Params;
@@ -23,11 +23,11 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [read-your-writes]",
     settings: &[],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    shows: Harm::StaleRead,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let sessions = match SessionIndex::new(run.history, budget) {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),

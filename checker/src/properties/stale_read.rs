@@ -12,7 +12,7 @@
 //! Probabilistically Bounded Staleness, VLDB 2012.
 
 use super::sessions::SessionIndex;
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Harm, PropertyInput, PropertyKind, Run};
 use crate::linearizability::describe;
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::verdict::{Budget, Coverage, Verdict};
@@ -28,11 +28,11 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         doc: "How long reads may still return a value after it was replaced.",
     }],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    shows: Harm::StaleRead,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     let max_age = match params.0.get("max-age") {
         Some(Param::Duration(ns)) => *ns,
         _ => 0,

@@ -2,14 +2,15 @@
 //!
 //! Invariant: only the files of the run count. A fault that was skipped, had no effect, or came after the violation does not count.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use checker::params::Param;
-use checker::properties::names;
+use checker::properties::Harm;
 use checker::verdict::{Counterexample, Verdict};
 use episodes::subject::{FaultSource, Subject};
 use judge::store_message::StoreMessage;
-use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS, ReplicaDamage};
+use judge::{Check, Judged, Judgement, NODES_STAY_UP, RECOVERS, ReplicaDamage, harm_of};
 use nemesis::target::Target;
 use nemesis::traits::{self, FaultClass};
 use rundir::audit::AuditRecord;
@@ -22,22 +23,11 @@ use shrink::class_of;
 use suite::{FaultUse, Language};
 
 use super::severity::Severity;
+use crate::old_ids::panics::FormerName;
+use crate::old_ids::symptom::symptom;
 use crate::text::faults::FaultsBefore;
 
-/// One lost write or old value fails any of these, so they have one symptom.
-const VALUE_CHECKS: [&str; 9] = [
-    judge::AUDIT,
-    names::LINEARIZABLE,
-    names::READ_AFTER_WRITE,
-    names::LOST_COMMITS,
-    names::STALE_READ,
-    names::MONOTONIC_READS,
-    names::READ_YOUR_WRITES,
-    names::EXACTLY_ONCE,
-    names::CONVERGES,
-];
-/// The checks of values that a stale read violates, although nothing is lost.
-const STALE_CHECKS: [&str; 3] = [names::STALE_READ, names::MONOTONIC_READS, names::READ_YOUR_WRITES];
+/// The one symptom of all checks of values, because one lost write or old value fails any of them.
 pub(super) const WRONG_VALUE: &str = "wrong-value";
 /// The symptom of a cluster that does not come up after a fault in its first start.
 pub(super) const NEVER_FORMS: &str = "never-forms";
@@ -46,13 +36,9 @@ pub(super) const NODE_STAYS_DOWN: &str = "node-stays-down";
 /// The most failures with different messages that are taken from one run.
 const MESSAGES_MAX: usize = 8;
 
-pub(super) fn is_value_check(name: &str) -> bool {
-    VALUE_CHECKS.contains(&name)
-}
-
 /// The name under which the violations of a check are grouped.
 pub(super) fn symptom_of(check: &str) -> &str {
-    if is_value_check(check) { WRONG_VALUE } else { check }
+    if harm_of(check).is_of_values() { WRONG_VALUE } else { check }
 }
 
 /// Whether the worst of these violations is an outage without a crash, which more waiting has ended or might have ended.
@@ -61,15 +47,6 @@ pub(super) fn rests_on_unconfirmed_outage(violated: &[&Check], record: &RunRecor
         && violated.iter().all(|check| check.name != NODES_STAY_UP)
         && !judge::is_outage_confirmed(record)
 }
-
-/// Whether a stale read is enough to violate this check.
-pub(super) fn is_read_check(name: &str) -> bool {
-    name == names::LINEARIZABLE || name == names::READ_AFTER_WRITE || STALE_CHECKS.contains(&name)
-}
-
-/// The checks that prove lasting damage, which no stale read explains. The worst comes first.
-pub(super) const DAMAGE_CHECKS: [(&str, Anomaly); 2] =
-    [(names::LOST_COMMITS, Anomaly::LostWrite), (judge::AUDIT, Anomaly::WrongReplica)];
 
 /// The kind of a wrong value. A lost write causes stale reads too, so it comes later in the order and wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -82,6 +59,17 @@ pub enum Anomaly {
     LostWrite,
 }
 
+impl Anomaly {
+    /// The lasting damage that a harm proves, if no stale read can explain it.
+    pub(super) fn lasting(harm: Harm) -> Option<Self> {
+        match harm {
+            Harm::LostWrite => Some(Self::LostWrite),
+            Harm::WrongReplica => Some(Self::WrongReplica),
+            _ => None,
+        }
+    }
+}
+
 /// What the faults before a violation did to the cluster, if a majority of its nodes kept running.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -90,13 +78,6 @@ pub enum Trigger {
     Failover,
     /// A node was cut off, frozen or restarted, and no change of the leader was seen.
     LaggingNode,
-}
-
-/// The id and the message of a crash in earlier releases. Different panics of one store share them.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct FormerName {
-    pub id: String,
-    pub message: String,
 }
 
 /// The cause of one occurrence, or of the finding that it is the example of.
@@ -187,7 +168,7 @@ pub fn of_run(judgement: &Judgement) -> Vec<Cause> {
 pub(super) fn violated_checks(judged: &Judged) -> Vec<&Check> {
     let mut violated: Vec<&Check> = judged.checks.iter().filter(|check| check.is_unexpected()).collect();
     violated.sort_by_key(|check| {
-        let severity = Severity::of(check, &judged.directory);
+        let severity = Severity::of(check.harm());
         (check.name == RECOVERS && severity == Severity::NodeDown, check.name == judge::AUDIT, severity)
     });
     violated
@@ -227,7 +208,7 @@ impl FailedRun<'_> {
         for cause in causes.iter_mut().filter(|cause| cause.symptom == WRONG_VALUE) {
             if let Some(loss) = loss.as_ref().filter(|loss| loss.needs == cause.needs) {
                 cause.anomaly = loss.anomaly;
-            } else if violated.iter().any(|check| STALE_CHECKS.contains(&check.name.as_str())) {
+            } else if violated.iter().any(|check| check.harm() == Harm::StaleRead) {
                 cause.anomaly = Some(Anomaly::StaleRead);
             }
         }
@@ -241,15 +222,14 @@ impl FailedRun<'_> {
     }
 
     fn loss(&self, violated: &[&Check], after_seconds: f64) -> Option<Cause> {
-        let named = |name: &str| violated.iter().find(|check| check.name == name);
-        let (check, anomaly) =
-            DAMAGE_CHECKS.iter().find_map(|(name, anomaly)| Some((named(name)?, *anomaly)))?;
+        let lasting = violated.iter().filter_map(|check| Some((*check, Anomaly::lasting(check.harm())?)));
+        let (check, anomaly) = lasting.min_by_key(|(_, anomaly)| Reverse(*anomaly))?;
         let cause = self.causes_of_worst(&[check], after_seconds)?.pop()?;
         Some(Cause { anomaly: Some(anomaly), ..cause })
     }
 
     fn causes_of_worst(&self, violated: &[&Check], after_seconds: f64) -> Option<Vec<Cause>> {
-        let severity = Severity::of(violated.first()?, &self.judged.directory);
+        let severity = Severity::of(violated.first()?.harm());
         // A node that has crashed says more about an outage than the outage does.
         let exit =
             violated.iter().find(|check| check.name == NODES_STAY_UP && severity != Severity::WrongAnswer);
@@ -276,7 +256,7 @@ impl FailedRun<'_> {
         let fault_classes = before.phrases(Language::En);
         // A distinctive symptom identifies its bug without the faults that led to it.
         let (symptom, is_distinctive) = match check.name.as_str() {
-            name if is_value_check(name) => (WRONG_VALUE, false),
+            _ if check.harm().is_of_values() => (WRONG_VALUE, false),
             RECOVERS if self.record.unformed.is_some() => (NEVER_FORMS, false),
             RECOVERS if self.record.has_recovered() => (NODE_STAYS_DOWN, false),
             name => (name, severity == Severity::BrokenRule),
@@ -309,7 +289,8 @@ impl FailedRun<'_> {
             found_by: None,
         };
         cause.name();
-        Some(cause.one_for_each(self.messages(check, found)))
+        let with_messages = self.with_messages(&cause, check, found);
+        Some(cause.or_distinct(with_messages))
     }
 
     fn replica_damage(&self) -> Option<ReplicaDamage> {
@@ -389,19 +370,23 @@ impl FailedRun<'_> {
         silences_node.then_some(Trigger::LaggingNode)
     }
 
-    /// The messages of the store, if this check is about messages.
-    fn messages(&self, check: &Check, found: &Counterexample) -> Vec<StoreMessage> {
+    /// A copy of `cause` for each message of the store, if this check is about messages.
+    fn with_messages(&self, cause: &Cause, check: &Check, found: &Counterexample) -> Vec<Cause> {
         let Ok(dir) = RunDir::open(&self.judged.directory) else { return Vec::new() };
         let exits = Vec::from_iter(self.record.unexpected_exits());
-        match check.name.as_str() {
+        let of_exit = |exit| {
+            cause.with_message(StoreMessage::from_exit(dir.path(), exit)).with_former_name(dir.path(), exit)
+        };
+        let messages = match check.name.as_str() {
             NODES_STAY_UP if exits.is_empty() => {
                 found.evidence.iter().map(|crash| StoreMessage::from_line(dir.path(), &crash.what)).collect()
             }
-            NODES_STAY_UP => exits.iter().map(|exit| StoreMessage::from_exit(dir.path(), exit)).collect(),
+            NODES_STAY_UP => return exits.into_iter().map(of_exit).collect(),
             "never" => StoreMessage::of_never_lines(&dir),
             "assertions" => StoreMessage::of_assertions(&dir),
             _ => Vec::new(),
-        }
+        };
+        messages.into_iter().map(|message| cause.with_message(message)).collect()
     }
 
     /// The faults in `spans` that were not injected at crash points, sorted by the number of their nodes.
@@ -435,11 +420,10 @@ impl FailedRun<'_> {
 }
 
 impl Cause {
-    /// A cause for each different message, or this one if there is no message.
-    fn one_for_each(self, messages: Vec<StoreMessage>) -> Vec<Cause> {
+    /// The causes in `with_messages` that have different ids, or this one if there is no message.
+    fn or_distinct(self, with_messages: Vec<Cause>) -> Vec<Cause> {
         let mut causes: Vec<Cause> = Vec::new();
-        for message in messages {
-            let one = self.with_message(message);
+        for one in with_messages {
             if causes.len() < MESSAGES_MAX && causes.iter().all(|known| known.id != one.id) {
                 causes.push(one);
             }
@@ -448,11 +432,14 @@ impl Cause {
     }
 
     pub(super) fn with_message(&self, message: StoreMessage) -> Cause {
-        let StoreMessage { symptom, message, location, is_distinctive, former } = message;
-        let former = former
-            .map(|former| FormerName { message: former.message.clone(), id: self.with_message(*former).id });
-        let mut cause =
-            Cause { symptom, message: Some(message), location, former, is_distinctive, ..self.clone() };
+        let StoreMessage { line, message, location, is_distinctive } = message;
+        let mut cause = Cause {
+            symptom: symptom(&line),
+            message: Some(message),
+            location,
+            is_distinctive,
+            ..self.clone()
+        };
         cause.name();
         cause
     }
