@@ -36,7 +36,7 @@ pub(crate) fn assign(checks: &mut [Check], suite: &Suite, record: Option<&RunRec
 }
 
 fn has_majority_crashed(suite: &Suite, record: &RunRecord) -> bool {
-    let crashed: BTreeSet<&String> = record.unexpected_exits.iter().map(|exit| &exit.node).collect();
+    let crashed: BTreeSet<&String> = record.unexpected_exits().map(|exit| &exit.node).collect();
     2 * crashed.len() > usize::from(suite.system.nodes)
 }
 
@@ -60,9 +60,10 @@ mod tests {
     }
 
     fn with_crashes(nodes: &[&str]) -> RunRecord {
-        let exit = |node| json!({ "node": node, "at": 1, "status": "exit status: 1", "last": "" });
+        let exit =
+            |node| json!({ "node": node, "at": 1, "status": "exit status: 1", "last": "", "facts": {} });
         let exits = serde_json::from_value(nodes.iter().map(exit).collect()).unwrap();
-        RunRecord { unexpected_exits: exits, ..RunRecord::empty() }
+        RunRecord { exits, ..RunRecord::empty() }
     }
 
     #[test]
