@@ -52,7 +52,7 @@ def crates(target: str) -> list[dict[str, Any]]:
     """The crates of others that are linked in. Those of tests, build scripts and macros are not."""
     tree = output(
         *("cargo", "tree", "--locked", "--package", "raftcheck", "--target", target),
-        *("--no-default-features", "--features", "developer-tools"),
+        "--no-default-features",
         *("--edges", "normal,no-proc-macro", "--prefix", "none", "--format", "{p}"),
     )
     linked = {tuple(line.split()[:2]) for line in tree.splitlines()}

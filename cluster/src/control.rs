@@ -257,11 +257,3 @@ pub(crate) fn no_disk(node: NodeId) -> ControlError {
         "the data of {node} lies on a plain directory, not on a disk that fails"
     ))
 }
-
-#[deprecated(note = "renamed to `ControlError`")]
-#[doc(hidden)]
-pub use self::ControlError as LeverError;
-
-#[deprecated(note = "renamed to `ClusterControl`")]
-#[doc(hidden)]
-pub use self::ClusterControl as Levers;

@@ -48,7 +48,6 @@ fn reason(streams: &[Vec<String>], place: impl Fn(&[String]) -> Option<usize>) -
 
 /// Everything that distinguishes one crash from another.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Crash {
     /// The whole message, with the causes that follow it.
     pub message: String,

@@ -30,7 +30,6 @@ pub(crate) struct EditPaths {
 
 /// Why an edit was not made.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum DataError {
     /// There is nothing that it could have changed; nothing was.
     #[error("{0}")]

@@ -69,7 +69,6 @@ impl Supply {
 
 /// A file system of the host at the time at which it had the least room.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct LowDisk {
     /// What lies on it: "the run directory".
     pub place: String,

@@ -51,12 +51,4 @@ pub use stores::{client, edit, ids, messages, order, storage, system, view};
 pub mod systems {
     pub use stores::registry::{SystemBuilder, SystemKind, SystemOptions, registry, registry_with};
     pub use stores::{etcd, raftkv};
-
-    #[deprecated(note = "renamed to `SystemBuilder`")]
-    #[doc(hidden)]
-    pub type Build = SystemBuilder;
 }
-
-#[deprecated(note = "renamed to `control`")]
-#[doc(hidden)]
-pub use control as levers;

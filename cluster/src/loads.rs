@@ -32,7 +32,6 @@ static WATCH: OnceLock<LoadWatch> = OnceLock::new();
 
 /// What a process has done with a path. The value is its tag in the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Access {
     Executed = b'x' as isize,
     /// The process has opened the file or folder for reading.

@@ -53,7 +53,6 @@ impl Ticks {
 
 /// A host that has kept this process waiting for most of its time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Overload {
     /// How long the process has waited for a processor, and how long it has run or slept, in wall-clock time.
     pub delayed_ns: u64,

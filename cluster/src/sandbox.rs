@@ -388,10 +388,6 @@ fn ended(child: Pid) -> nix::Result<Option<SandboxExit>> {
     }
 }
 
-#[deprecated(note = "renamed to `SandboxExit`")]
-#[doc(hidden)]
-pub use self::SandboxExit as Ended;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -17,7 +17,6 @@ pub const TIMED_LOG: &str = "timed.log";
 const TEXT_BYTES_MAX: usize = 4096;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-#[non_exhaustive]
 pub enum LineKind {
     /// A line of the standard output.
     Out,

@@ -1,4 +1,4 @@
-//! The description of a fault, which each file in `faults/` has beside its [`FaultKind`].
+//! The description of a fault, which is a part of its [`FaultKind`].
 //!
 //! What a fault needs from the store and from the host depends on its settings, and is [`FaultKind::needs`].
 
@@ -36,6 +36,10 @@ pub struct Overrides {
     pub simpler: Option<&'static FaultKind>,
     /// Why a store cannot take it, although the store meets [`FaultKind::needs`].
     pub unsupported: Option<StoreCheck>,
+    /// Whether it may change or wipe the files of a node that is down, although [`FaultKind::needs`] does not imply that.
+    pub edits_files: bool,
+    /// Whether it can make a disk refuse a write.
+    pub refuses_writes: Option<fn(&Params) -> bool>,
 }
 
 /// Says why a store cannot take a fault with these settings, or returns `None` if it can.
@@ -43,7 +47,7 @@ pub type StoreCheck = fn(&Params, &StoreFacts) -> Option<String>;
 
 impl Overrides {
     pub const NONE: Self =
-        Self { class_id: None, phrase: None, is_graceful: None, simpler: None, unsupported: None };
+        Self { class_id: None, phrase: None, is_graceful: None, simpler: None, unsupported: None, edits_files: false, refuses_writes: None };
 }
 
 /// A real event that several faults stand for. Findings that needed faults of the same class are counted as one.

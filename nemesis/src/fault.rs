@@ -11,6 +11,7 @@ use rand::Rng;
 use serde::{Deserialize, Serialize};
 use vocabulary::params::{Params, Setting};
 
+use crate::description::FaultTraits;
 pub use crate::outcome::{Injection, Installed};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
@@ -29,6 +30,8 @@ pub struct FaultKind {
     pub needs: fn(&Params) -> Requirements,
     /// Makes the fault of these settings for a cluster of this many nodes, or says which setting cannot work there.
     pub build: FaultBuilder,
+    /// What the rest of raftcheck needs to know about it.
+    pub traits: FaultTraits,
 }
 
 /// Makes a fault from its settings and the number of nodes.
@@ -181,15 +184,3 @@ impl FaultKind {
             .collect()
     }
 }
-
-#[deprecated(note = "renamed to `FaultBuilder`")]
-#[doc(hidden)]
-pub type Build = FaultBuilder;
-
-#[deprecated(note = "renamed to `TargetChoice`")]
-#[doc(hidden)]
-pub use self::TargetChoice as Choice;
-
-#[deprecated(note = "renamed to `Requirements`")]
-#[doc(hidden)]
-pub type Needs = Requirements;

@@ -132,11 +132,3 @@ fn unknown_format(format: u32) -> io::Error {
     );
     io::Error::new(io::ErrorKind::InvalidData, message)
 }
-
-#[deprecated(note = "renamed to `LedgerEntry`")]
-#[doc(hidden)]
-pub type Entry = LedgerEntry;
-
-#[deprecated(note = "renamed to `RecoveredLedger`")]
-#[doc(hidden)]
-pub type Recovered = RecoveredLedger;

@@ -8,7 +8,7 @@
 //! the serialized target without the fault that did it; choosing is pure. This crate never sees a client or a history,
 //! and knows a cluster only as [`cluster::control::ClusterControl`].
 //!
-//! Adding a fault: one file in `faults/` with its `KIND` and its [`traits::FaultTraits`], and its lines in `faults/mod.rs`.
+//! Adding a fault: one file in `faults/` with its `KIND`, and its lines in `faults/mod.rs`.
 //! A new family also has a file in `target/`.
 
 pub mod baseline;
@@ -39,8 +39,3 @@ mod outage;
 mod outcome;
 
 pub use file_edits::files_needed;
-pub use target::{armed, damage, gated, limited, members, restarts, twins};
-
-#[deprecated(note = "renamed to `snapshot`")]
-#[doc(hidden)]
-pub use snapshot as picture;

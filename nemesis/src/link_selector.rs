@@ -61,7 +61,7 @@ impl LinkSelector {
         if directions.is_empty() {
             return Err("`direction` is an empty list".to_owned());
         }
-        // The settings of a program that was written for 0.1.0 have no `peer`.
+        // A plan of release 0.1.0 has no `peer`.
         let peer = if params.0.contains_key("peer") { settings::text(params, "peer")? } else { "all" };
         let peer = Selector::named(peer, nodes)?;
         Ok(Self { target: Selector::read(params, nodes)?, peer, scope, directions })

@@ -456,7 +456,3 @@ impl Links for SharedLinks<'_> {
         self.nemesis.control.link(link).0
     }
 }
-
-#[deprecated(note = "renamed to `EndedFault`")]
-#[doc(hidden)]
-pub type Ended = EndedFault;

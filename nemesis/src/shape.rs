@@ -155,7 +155,3 @@ fn links(from: &[NodeId], to: &[NodeId]) -> BTreeSet<Link> {
 fn between(one: &[NodeId], other: &[NodeId]) -> BTreeSet<Link> {
     links(one, other).into_iter().flat_map(|link| [link, reverse(link)]).collect()
 }
-
-#[deprecated(note = "renamed to `PartitionPlan`")]
-#[doc(hidden)]
-pub type Plan = PartitionPlan;

@@ -134,14 +134,6 @@ impl ClusterSnapshot {
     }
 }
 
-#[deprecated(note = "renamed to `NodeSnapshot`")]
-#[doc(hidden)]
-pub type NodePicture = NodeSnapshot;
-
-#[deprecated(note = "renamed to `ClusterSnapshot`")]
-#[doc(hidden)]
-pub type Picture = ClusterSnapshot;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -8,17 +8,16 @@ use vocabulary::params::Params;
 pub use crate::description::{FaultClass, FaultTraits, Overrides, Silence, StoreCheck};
 pub use crate::faults::action::NAME as ACTION;
 pub use crate::faults::crash_at::NAME as CRASH_AT;
-use crate::faults::{self, FAULTS};
+use crate::faults;
 
 /// The name and the description of every fault, in the order of the registry.
 pub fn all() -> impl Iterator<Item = (&'static str, &'static FaultTraits)> {
-    FAULTS.iter().map(|(kind, traits)| (kind.name, traits))
+    faults::registry().iter().map(|kind| (kind.name, &kind.traits))
 }
 
 /// The description of the fault of this name, or `None` if the registry has no such fault.
 pub fn of(fault: &str) -> Option<&'static FaultTraits> {
-    let wanted = faults::registry_name(fault);
-    all().find(|(name, _)| *name == wanted).map(|(_, traits)| traits)
+    faults::find(fault).map(|kind| &kind.traits)
 }
 
 /// How the target of this fault falls silent, if it does.

@@ -221,14 +221,6 @@ fn contents(dir: &DataDir) -> Result<Recovered, EditError> {
         .ok_or_else(|| EditError::Nothing("the node has no log: it was never started".into()))
 }
 
-#[deprecated(note = "renamed to `OfflineEdit`")]
-#[doc(hidden)]
-pub use self::OfflineEdit as Edit;
-
-#[deprecated(note = "renamed to `VoteEdit`")]
-#[doc(hidden)]
-pub use self::VoteEdit as Vote;
-
 #[cfg(test)]
 pub(crate) mod tests {
     use super::*;

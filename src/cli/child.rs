@@ -16,7 +16,6 @@ use crate::interrupt::runner;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum StderrMode {
     Shown,
-    #[cfg_attr(not(feature = "developer-tools"), expect(dead_code))]
     Dropped,
 }
 

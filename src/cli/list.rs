@@ -18,7 +18,6 @@ use util::stdout::print;
 use super::builtin_suites::{self, BuiltinSuite};
 use super::check_docs::{self, CheckDoc, RAFT_PAPER};
 use super::help;
-#[cfg(feature = "developer-tools")]
 use super::reference;
 use super::setting_text::{default, form};
 
@@ -38,7 +37,6 @@ pub(super) struct Args {
     name: Option<String>,
     /// Print the reference page of `faults`, `checks`, `store-keys`, `commands` or `exit-codes`
     #[arg(long, conflicts_with = "name")]
-    #[cfg(feature = "developer-tools")]
     markdown: bool,
 }
 
@@ -48,7 +46,6 @@ enum Topic {
     /// The suites that `raftcheck run` knows by name
     Suites,
     /// The built-in stores, which need no store file
-    #[value(alias = "systems")]
     Stores,
     /// The keys with which a file describes your store
     StoreKeys,
@@ -84,7 +81,6 @@ struct Item {
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let vocabulary = &suite::vocabulary();
     let text = match (args.topic, &args.name) {
-        #[cfg(feature = "developer-tools")]
         (topic, _) if args.markdown => markdown(topic, vocabulary)?,
         (Some(Topic::Functions), program) => super::functions::list(program.as_deref())?,
         (None, _) => index(),
@@ -102,7 +98,6 @@ pub(super) fn schema(of_store: bool) -> Exit {
     Exit::AsExpected
 }
 
-#[cfg(feature = "developer-tools")]
 fn markdown(topic: Option<Topic>, vocabulary: &Vocabulary) -> Result<String, Failure> {
     match topic {
         Some(Topic::Faults) => Ok(reference::faults::page()),

@@ -2,9 +2,7 @@
 
 mod amount;
 mod ask;
-#[cfg(feature = "developer-tools")]
 mod bench;
-#[cfg(feature = "developer-tools")]
 mod book;
 mod builtin_suites;
 mod check;
@@ -27,7 +25,6 @@ mod model;
 mod overview;
 mod private_settings;
 mod profile;
-#[cfg(feature = "developer-tools")]
 mod reference;
 mod run;
 mod selftest;
@@ -103,10 +100,8 @@ enum Command {
     /// Run all questions of `ask` as a test of raftcheck itself
     Selftest(selftest::Args),
     /// Write the answer book from the catalogue and its results
-    #[cfg(feature = "developer-tools")]
     Book(book::Args),
     /// Measure raftcheck itself on this host
-    #[cfg(feature = "developer-tools")]
     Bench(bench::Args),
     /// Print the JSON schema of suites or store files
     Schema {
@@ -150,7 +145,7 @@ enum Command {
     #[command(hide = true)]
     NodeEdit(raftkv::offline::Args),
     /// Carry out the plan of a run directory inside a sandbox
-    #[command(hide = true, alias = "inside")]
+    #[command(hide = true)]
     Record(recording::Args),
     /// Try the store of a directory inside a sandbox
     #[command(hide = true)]
@@ -269,9 +264,7 @@ fn carry_out(cli: Cli) -> Result<Exit, Failure> {
         Command::List(args) => list::main(&args),
         Command::Doctor(args) => doctor::main(&args),
         Command::Selftest(args) => selftest::main(&args),
-        #[cfg(feature = "developer-tools")]
         Command::Book(args) => book::main(&args),
-        #[cfg(feature = "developer-tools")]
         Command::Bench(args) => bench::main(&args).map_err(failure::unless_interrupted),
         Command::Schema { store } => Ok(list::schema(store)),
         Command::Completions { shell } => {

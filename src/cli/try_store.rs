@@ -44,7 +44,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let store = named.clone().map_or_else(|| default_store::required("try"), Ok)?;
     let name = store.display().to_string();
     let vocabulary = super::stores::with_file(suite::vocabulary(), &store, &name)?;
-    let mut suite = read(args, &name, &vocabulary)?;
+    let suite = read(args, &name, &vocabulary)?;
     let (directory, _lock) = util::output_folder::create(&args.out)
         .and_then(|()| claim(&args.out.join("try"), &suite.system.system))
         .map_err(|error| Failure::harness(format!("{error}; choose another place with --out DIR")))?;
@@ -52,14 +52,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let version = runner().probe(&suite, &name)?;
     let version = if version == UNKNOWN_VERSION { String::new() } else { format!("  {version}") };
     terminal::print(&format!("{}{version}\n", suite.system.system));
-    let mut exit = carry_out(&directory, &suite)?;
-    if let Some(store) = &mut suite.system.described
-        && store.had_wrong_node_names(&directory)
-        && !interrupt::interrupted()
-    {
-        terminal::note(&store.count_nodes_from_n1());
-        exit = carry_out(&fresh(&directory)?, &suite)?;
-    }
+    let exit = carry_out(&directory, &suite)?;
     let next = match named.is_none() && default_store::exists() {
         true => Some("raftcheck hunt".to_owned()),
         false => first_run(args, &store, suite.system.nodes, &vocabulary),

@@ -6,7 +6,6 @@ use crate::ids::NodeId;
 
 /// One use of an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ActionCall {
     pub name: String,
     /// The node that the action is about.
@@ -24,7 +23,6 @@ impl ActionCall {
 /// The node that gets the requests of an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Asked {
     Leader,
     Target,
@@ -32,7 +30,6 @@ pub enum Asked {
 
 /// What a fault needs to know about an action whose name means nothing to raftcheck.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ActionFacts {
     pub name: String,
     pub at: Asked,
@@ -46,7 +43,6 @@ pub struct ActionFacts {
 /// How a store takes a member back that was removed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub struct Rejoin {
     /// Whether the member comes back as a new node, without its data.
     pub is_empty: bool,

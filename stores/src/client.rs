@@ -65,7 +65,3 @@ pub trait Client: Send + Sync {
         let _ = index;
     }
 }
-
-#[deprecated(note = "renamed to `RequestNumber`")]
-#[doc(hidden)]
-pub type Place = RequestNumber;

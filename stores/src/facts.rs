@@ -19,7 +19,6 @@ use crate::storage::{FileKind, MissingFiles, Storage};
 
 /// The facts about a store. Begin with [`crate::system::Capabilities::facts`], and set what differs.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct StoreFacts {
     pub events: ToldEvents,
     pub speaker: Speaker,
@@ -104,7 +103,6 @@ pub struct StoreFacts {
 
 /// What the reads of registers, lists, sets and counters promise.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Consistency {
     #[default]
     Linearizable,
@@ -130,7 +128,6 @@ impl Consistency {
 
 /// How the nodes of a store find one another. That decides whether a node may come back with another address.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Addressing {
     /// The nodes are given the addresses of their peers, or would not see that a name has a new address.
     #[default]
@@ -164,7 +161,6 @@ impl StoreFacts {
 /// The load that a slow store, or a slow client program, can take. `None`: no limit is stated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct CallLimits {
     /// The least time that a call gets.
     pub timeout_ns: Option<u64>,
@@ -216,7 +212,6 @@ impl CallLimits {
 
 /// The kinds of events that a store reports.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ToldEvents {
     /// The nodes write every such event into their traces. Only from these can a check argue that an event is missing.
     pub traced: EventKinds,
@@ -265,7 +260,6 @@ pub enum Exercise {
 
 /// The question that finds out whether a node leads.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct LeaderQuestion {
     /// Whether each asking starts a process.
     pub is_command: bool,
@@ -275,7 +269,6 @@ pub struct LeaderQuestion {
 
 /// Who turns a call into requests, and the answers into its outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Speaker {
     /// A client that is written in Rust.
     #[default]

@@ -22,7 +22,6 @@ pub enum Dialect {
 
 /// The sessions of a store whose clients speak SQL, under the settings in force.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct SqlFacts {
     pub dialect: Dialect,
     /// `None`: the default of the server.

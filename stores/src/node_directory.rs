@@ -22,7 +22,6 @@ pub const UNCOVERED: &str = ".nodes";
 
 /// Where a node may keep its data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum DataLocation {
     /// The node is known to use only its data directory.
     DataDirectory,

@@ -56,7 +56,6 @@ impl Outlook {
 
 /// Something that keeps a store from being tested.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Obstacle {
     /// What was observed, without characters that would control a terminal.
     pub cause: String,

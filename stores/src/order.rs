@@ -270,10 +270,6 @@ impl fmt::Display for OrderKind {
     }
 }
 
-#[deprecated(note = "renamed to `MemberRole`")]
-#[doc(hidden)]
-pub use self::MemberRole as Part;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 /// An event after which a store may wait for its operator.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum RepairCause {
     /// Every node has exited, and none has rejoined.
     #[default]
@@ -35,7 +34,6 @@ impl RepairCause {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct RepairFacts {
     /// Empty if the store has no repair.
     pub causes: Vec<RepairCause>,

@@ -12,7 +12,6 @@ use crate::view::ViewField;
 
 /// The facts about one kind of node. A store file without `roles` has one, without a name.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct RoleFacts {
     pub name: String,
     pub nodes: u16,
@@ -35,7 +34,6 @@ pub struct RoleFacts {
 
 /// The fields of a view that are evidence. The store file has stated their meaning.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct JudgedStatus {
     pub term: bool,
     pub commit: bool,
@@ -44,7 +42,6 @@ pub struct JudgedStatus {
 /// The fields of a view that commands supply. An ordinary view has their last answers, which may be of an earlier start of the
 /// node. So they are evidence only in a view of [`crate::system::System::observe_fresh`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct FromCommands {
     pub role: bool,
     pub term: bool,

@@ -9,7 +9,6 @@ use crate::rules::RuleUse;
 /// The key `hunt` of a store file: the clusters beside the usual ones in which the store keeps its promises.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct HuntVariations {
     /// Whether the file has the key.
     pub is_stated: bool,
@@ -27,7 +26,6 @@ impl HuntVariations {
 
 /// How `hunt` sets up the episodes of a store.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct SearchProfile {
     /// The numbers of nodes to draw from. Never empty. The failover is measured with the first one.
     pub sizes: &'static [u16],
@@ -46,7 +44,6 @@ pub struct SearchProfile {
 
 /// Rules that set the timers of a store.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Timers {
     /// Names and values.
     pub rules: &'static [(&'static str, &'static str)],
@@ -56,7 +53,6 @@ pub struct Timers {
 
 /// A rule that episodes draw, unless the user has set it.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct HarmlessRule {
     pub name: &'static str,
     /// A value that stands here twice is drawn twice as often.
@@ -68,7 +64,6 @@ pub struct HarmlessRule {
 
 /// A setting of the store that episodes draw.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct HarmlessSetting {
     pub name: &'static str,
     pub value: SettingDraw,
@@ -94,7 +89,6 @@ pub enum SettingDraw {
 
 /// Checks that would accuse a correct store under some of its rules.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct UnfitChecks {
     pub checks: &'static [&'static str],
     /// The presets under which the checks do not apply.

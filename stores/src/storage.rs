@@ -12,7 +12,6 @@ use crate::edit::FileEdit;
 /// What a file of a node holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum FileKind {
     Log,
     Vote,
@@ -103,7 +102,6 @@ impl Storage {
 
 /// The files of one kind are not known.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct MissingFiles {
     pub kind: FileKind,
     /// Why the store has no such file. Without a reason, the store file only lacks [`FileKind::key`].

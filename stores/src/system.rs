@@ -205,7 +205,6 @@ pub struct Unavailable {
 
 /// What a command on this host does for a store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Purpose {
     /// The command builds the programs. It runs before [`System::probe`].
     Build,
@@ -215,7 +214,6 @@ pub enum Purpose {
 
 /// A command that runs outside the sandbox, with the user's network, files and identity.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HostCommand {
     /// The program and its arguments.
     pub words: Vec<String>,
@@ -444,11 +442,3 @@ pub trait System: Send + Sync {
         Box::pin(async move { Err(ControlError::Unsupported(why)) })
     }
 }
-
-#[deprecated(note = "renamed to `JoinMode`")]
-#[doc(hidden)]
-pub use self::JoinMode as Entry;
-
-#[deprecated(note = "renamed to `StartOptions`")]
-#[doc(hidden)]
-pub type Start = StartOptions;

@@ -212,7 +212,3 @@ pub fn leader<'v>(views: impl IntoIterator<Item = (NodeId, &'v View)>) -> Option
     let leading = views.into_iter().filter(|(_, view)| view.role == Some(Role::Leader));
     leader_among(leading.map(|(node, view)| (node, view.term)))
 }
-
-#[deprecated(note = "renamed to `PeerProgress`")]
-#[doc(hidden)]
-pub type Progress = PeerProgress;

@@ -53,7 +53,7 @@ fn names(topic: &str) -> Vec<String> {
 
 #[test]
 fn every_list_has_entries_and_every_entry_a_page() {
-    for topic in ["systems", "workloads", "faults", "checks", "measures", "rules"] {
+    for topic in ["stores", "workloads", "faults", "checks", "measures", "rules"] {
         let names = names(topic);
         assert!(names.len() >= 2, "{topic}: {names:?}");
         for name in names.iter().take(3) {
@@ -66,7 +66,6 @@ fn every_list_has_entries_and_every_entry_a_page() {
         assert!(names("faults").iter().any(|name| name == fault), "{fault}");
     }
     typed(&["list", "faults", "partion"]).exits(USAGE).complains("did you mean `partition`?");
-    assert_eq!(typed(&["list", "stores"]).exits(0).stdout, typed(&["list", "systems"]).exits(0).stdout);
     typed(&["list", "fautls"]).exits(USAGE).complains("faults");
 }
 

@@ -128,8 +128,6 @@ fn both_names_of_an_option_are_understood() {
     for line in [
         "doctor --json",
         "doctor --format json",
-        "list systems",
-        "list stores",
         "run --all-checks --duration 5s",
         "hunt --details --forget",
     ] {

@@ -6,7 +6,6 @@ macro_rules! event_kinds {
     ($($variant:ident $name:literal $about:literal,)*) => {
         /// A kind of event at a node.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-        #[non_exhaustive]
         pub enum EventKind { $(#[doc = $about] $variant,)* }
 
         impl EventKind {

@@ -78,7 +78,3 @@ pub enum Param {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Params(pub BTreeMap<String, Param>);
-
-#[deprecated(note = "renamed to `SettingType`")]
-#[doc(hidden)]
-pub use self::SettingType as Kind;

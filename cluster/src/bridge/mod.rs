@@ -153,7 +153,3 @@ impl Ruleset {
         (from < ports && to < ports && from != to).then_some((from, to))
     }
 }
-
-#[deprecated(note = "renamed to `BridgeTrial`")]
-#[doc(hidden)]
-pub type Trial = BridgeTrial;

@@ -173,7 +173,3 @@ impl ClockSetting {
         (family == ClockFamily::Monotonic && goes_back).then_some("a monotonic clock never goes back")
     }
 }
-
-#[deprecated(note = "renamed to `ClockTrial`")]
-#[doc(hidden)]
-pub type Trial = ClockTrial;

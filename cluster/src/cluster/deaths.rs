@@ -23,7 +23,6 @@ const KEPT_MAX: usize = 100;
 
 /// A process of a node, other than its first, has died by a signal that the harness did not send.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ProcessDeath {
     pub node: NodeId,
     pub at: Instant,

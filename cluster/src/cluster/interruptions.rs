@@ -10,7 +10,6 @@ use crate::system::NodeId;
 
 /// A node whose calls on files can fail with EINTR because of the harness.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct InterruptibleNode {
     pub node: NodeId,
     /// Whether it has logged that error, and no node has crashed without doing so.

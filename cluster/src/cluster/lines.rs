@@ -32,7 +32,6 @@ const UNREAD_BYTES_MAX: usize = 48 << 20;
 pub type Life = (u64, u64);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct PrintedLine {
     pub node: NodeId,
     /// `None` if a process ended at about that time, or if that cannot be seen.

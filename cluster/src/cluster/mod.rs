@@ -671,15 +671,3 @@ async fn remember_disks(nodes: Arc<[NodeHost]>) {
         nodes.iter().filter_map(|node| node.disk.as_ref()).for_each(FaultyStorage::remember);
     }
 }
-
-#[deprecated(note = "renamed to `ClockSource`")]
-#[doc(hidden)]
-pub use self::ClockSource as Clocks;
-
-#[deprecated(note = "renamed to `DiskFaultScope`")]
-#[doc(hidden)]
-pub use self::DiskFaultScope as Part;
-
-#[deprecated(note = "renamed to `DiskHistory`")]
-#[doc(hidden)]
-pub use self::DiskHistory as Past;

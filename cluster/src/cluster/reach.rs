@@ -21,7 +21,6 @@ const PATHS_MAX: usize = 3;
 
 /// The files in which a node keeps data beyond the reach of a disk fault.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct UnreachedData {
     pub node: NodeId,
     /// A few files, or the folders of many.
@@ -37,7 +36,6 @@ impl std::fmt::Display for UnreachedData {
 
 /// A disk that its node has filled, although no fault made it full.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct FilledDisk {
     pub node: NodeId,
     /// The size of the disk.

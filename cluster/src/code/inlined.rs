@@ -27,7 +27,6 @@ fn is_lambda(frame: &Frame<'_>) -> bool {
 
 /// What the debug information of a program lacks for the full names of its inlined functions. Each text follows the program's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum MissingNames {
     #[error(
         "has only line tables, so its inlined functions lack their modules and types, and those with the same name count as one. \

@@ -104,7 +104,6 @@ pub(crate) struct Site {
 
 /// Why the functions of a program are not known. Each text goes on after the name of the program.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum NoFunctions {
     #[error("cannot be read: {0}")]
     Unreadable(String),

@@ -19,7 +19,6 @@ const CHUNK: usize = 256 * 1024;
 
 /// A file that holds data.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct WrittenFile {
     /// The path of the file, relative to the data directory.
     pub name: String,

@@ -557,11 +557,3 @@ impl std::fmt::Display for Lost {
         Ok(())
     }
 }
-
-#[deprecated(note = "renamed to `DiskFault`")]
-#[doc(hidden)]
-pub type DiskTrouble = DiskFault;
-
-#[deprecated(note = "renamed to `DiskTrial`")]
-#[doc(hidden)]
-pub type Trial = DiskTrial;

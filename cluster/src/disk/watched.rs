@@ -162,7 +162,3 @@ pub fn trial() -> Result<Duration, String> {
         }
     }
 }
-
-#[deprecated(note = "renamed to `WatchedDirectory`")]
-#[doc(hidden)]
-pub type Watched = WatchedDirectory;

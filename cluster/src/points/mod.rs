@@ -118,12 +118,6 @@ pub struct ArmedCrashPoint {
     pub down_ms: u64,
 }
 
-#[deprecated = "renamed to `ArmedCrashPoint`"]
-pub type Trap = ArmedCrashPoint;
-
-#[deprecated = "renamed to `CrashEffect`"]
-pub type Blow = CrashEffect;
-
 /// What was injected at one crash point.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CrashPointHit {

@@ -615,11 +615,3 @@ fn is_stopped(state: char) -> bool {
 fn stands_still(state: char) -> bool {
     is_stopped(state) || state == 'D'
 }
-
-#[deprecated(note = "renamed to `ProcessHome`")]
-#[doc(hidden)]
-pub type Place = ProcessHome;
-
-#[deprecated(note = "renamed to `Interposers`")]
-#[doc(hidden)]
-pub use self::Interposers as Under;

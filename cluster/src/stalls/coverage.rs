@@ -18,7 +18,6 @@ pub struct FunctionCoverage(BTreeMap<String, FunctionGroup>);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct FunctionGroup {
     pub reached: BTreeSet<String>,
     pub unreached: BTreeSet<String>,

@@ -453,7 +453,3 @@ fn send_shaped(
         }
     }
 }
-
-#[deprecated(note = "renamed to `SwitchErrors`")]
-#[doc(hidden)]
-pub type SwitchTroubles = SwitchErrors;

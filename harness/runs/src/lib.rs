@@ -21,7 +21,6 @@ mod in_order;
 mod installed;
 pub mod interrupt;
 pub mod load;
-mod node_names;
 pub mod part;
 mod resolved;
 pub mod run_files;
@@ -120,7 +119,6 @@ pub struct Runner {
     executable: Option<PathBuf>,
     interrupt: Interrupt,
     builds: Arc<installed::Builds>,
-    node_names: Arc<node_names::NodeNames>,
     /// `None` unless the runs note what they load after their start.
     late_code: Option<Arc<Mutex<LateCode>>>,
 }
@@ -184,12 +182,7 @@ impl Runner {
         out: &Path,
         reporter: &dyn Reporter,
     ) -> Result<Judged, Failure> {
-        let run = |plan: &Plan| Session { runner: self, request, plan, supervision }.run(out, reporter);
-        // What guests have done cannot be repeated.
-        if request.guests.is_some() {
-            return Ok(run(plan)?);
-        }
-        Ok(self.node_names.run(plan, &run)?)
+        Ok(Session { runner: self, request, plan, supervision }.run(out, reporter)?)
     }
 }
 

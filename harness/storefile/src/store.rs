@@ -265,7 +265,6 @@ fn read_promises(fields: &mut Fields<'_>, store: &mut Description, out: &mut Dia
     [store.about, store.install] = [ABOUT, INSTALL].map(|key| key.read(fields, out).unwrap_or_default());
     store.maelstrom = MAELSTROM.read(fields, out);
     if MAELSTROM.is_in(fields) {
-        store.first_node_is_open = !FIRST_NODE.is_in(fields);
         store.first_node = FIRST_NODE.read(fields, out).unwrap_or(FirstNode::N0);
     }
     store.keeps = KEEPS.read(fields, out).or(store.maelstrom.map(|_| Keeps::Nothing)).unwrap_or_default();

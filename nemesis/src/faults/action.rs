@@ -40,18 +40,17 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: Selector::needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: None,
-    can_end_process: false,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: true,
-    overrides: Overrides {
-        class_id: Some(|params| action_name(params).to_owned()),
-        unsupported: Some(unsupported),
-        ..Overrides::NONE
+    traits: FaultTraits {
+        class: None,
+        can_end_process: false,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: true,
+        overrides: Overrides {
+            class_id: Some(|params| action_name(params).to_owned()),
+            unsupported: Some(unsupported),
+            ..Overrides::NONE
+        },
     },
 };
 

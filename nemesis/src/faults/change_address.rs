@@ -33,19 +33,18 @@ pub(crate) const KIND: FaultKind = FaultKind {
     settings: &[TARGET, FOR, LIMIT],
     needs: Selector::needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: None,
-    can_end_process: true,
-    silences_target: Some(Silence::PoweredOff),
-    acts_on_links: false,
-    is_drawn_by_hunts: true,
-    overrides: Overrides {
-        phrase: Some(|_| "a restart with a new address".to_owned()),
-        simpler: Some(&super::kill::KIND),
-        unsupported: Some(unsupported),
-        ..Overrides::NONE
+    traits: FaultTraits {
+        class: None,
+        can_end_process: true,
+        silences_target: Some(Silence::PoweredOff),
+        acts_on_links: false,
+        is_drawn_by_hunts: true,
+        overrides: Overrides {
+            phrase: Some(|_| "a restart with a new address".to_owned()),
+            simpler: Some(&super::kill::KIND),
+            unsupported: Some(unsupported),
+            ..Overrides::NONE
+        },
     },
 };
 

@@ -114,15 +114,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: None,
-    can_end_process: true,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: true,
-    overrides: Overrides { class_id: Some(class_id), ..Overrides::NONE },
+    traits: FaultTraits {
+        class: None,
+        can_end_process: true,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: true,
+        overrides: Overrides { class_id: Some(class_id), ..Overrides::NONE },
+    },
 };
 
 /// A crash point is in the class of the fault that has the same effect.

@@ -81,15 +81,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: Selector::needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: None,
-    can_end_process: true,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: false,
-    overrides: Overrides { phrase: Some(phrase), unsupported: Some(unsupported), ..Overrides::NONE },
+    traits: FaultTraits {
+        class: None,
+        can_end_process: true,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: false,
+        overrides: Overrides { phrase: Some(phrase), unsupported: Some(unsupported), edits_files: true, ..Overrides::NONE },
+    },
 };
 
 /// The kind of file that `file` stands for, if it is a placeholder.

@@ -59,15 +59,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: None,
-    can_end_process: true,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: false,
-    overrides: Overrides::NONE,
+    traits: FaultTraits {
+        class: None,
+        can_end_process: true,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: false,
+        overrides: Overrides::NONE,
+    },
 };
 
 struct DiskDamage {

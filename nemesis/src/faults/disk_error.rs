@@ -50,15 +50,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: |params| needs_for(disk_fault(params), params),
     build: |params, nodes| DiskFaultChooser::build(params, nodes, disk_fault(params)?),
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: Some(FaultClass::DISK_ERROR),
-    can_end_process: true,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: true,
-    overrides: Overrides { phrase: Some(phrase), ..Overrides::NONE },
+    traits: FaultTraits {
+        class: Some(FaultClass::DISK_ERROR),
+        can_end_process: true,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: true,
+        overrides: Overrides { phrase: Some(phrase), refuses_writes: Some(|params| disk_fault(params).is_ok_and(|fault| fault.refuses_writes())), ..Overrides::NONE },
+    },
 };
 
 fn phrase(params: &Params) -> String {

@@ -37,15 +37,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: Some(FaultClass::DISK_ERROR),
-    can_end_process: true,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: true,
-    overrides: Overrides { phrase: Some(|_| "a full or read-only disk".to_owned()), ..Overrides::NONE },
+    traits: FaultTraits {
+        class: Some(FaultClass::DISK_ERROR),
+        can_end_process: true,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: true,
+        overrides: Overrides { phrase: Some(|_| "a full or read-only disk".to_owned()), refuses_writes: Some(|_| true), ..Overrides::NONE },
+    },
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {

@@ -46,15 +46,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: |params| needs_for(disk_fault(params), params),
     build: |params, nodes| DiskFaultChooser::build(params, nodes, disk_fault(params)?),
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: Some(FaultClass::SLOW_DISK),
-    can_end_process: false,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: true,
-    overrides: Overrides::NONE,
+    traits: FaultTraits {
+        class: Some(FaultClass::SLOW_DISK),
+        can_end_process: false,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: true,
+        overrides: Overrides::NONE,
+    },
 };
 
 fn disk_fault(params: &Params) -> Result<DiskFault, String> {

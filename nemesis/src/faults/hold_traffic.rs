@@ -38,15 +38,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: LinkSelector::needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: Some(FaultClass::NETWORK),
-    can_end_process: false,
-    silences_target: None,
-    acts_on_links: true,
-    is_drawn_by_hunts: true,
-    overrides: Overrides { phrase: Some(|_| "late messages".to_owned()), ..Overrides::NONE },
+    traits: FaultTraits {
+        class: Some(FaultClass::NETWORK),
+        can_end_process: false,
+        silences_target: None,
+        acts_on_links: true,
+        is_drawn_by_hunts: true,
+        overrides: Overrides { phrase: Some(|_| "late messages".to_owned()), ..Overrides::NONE },
+    },
 };
 
 struct HoldTraffic(LinkSelector);

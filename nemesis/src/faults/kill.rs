@@ -26,15 +26,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     settings: &[TARGET, FOR, LIMIT],
     needs: Selector::needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: Some(FaultClass::KILL),
-    can_end_process: true,
-    silences_target: Some(Silence::Killed),
-    acts_on_links: false,
-    is_drawn_by_hunts: true,
-    overrides: Overrides::NONE,
+    traits: FaultTraits {
+        class: Some(FaultClass::KILL),
+        can_end_process: true,
+        silences_target: Some(Silence::Killed),
+        acts_on_links: false,
+        is_drawn_by_hunts: true,
+        overrides: Overrides::NONE,
+    },
 };
 
 struct Kill {

@@ -27,15 +27,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     settings: &[TARGET, FOR, LIMIT],
     needs: Selector::needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: None,
-    can_end_process: true,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: false,
-    overrides: Overrides { unsupported: Some(without_vote), ..Overrides::NONE },
+    traits: FaultTraits {
+        class: None,
+        can_end_process: true,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: false,
+        overrides: Overrides { unsupported: Some(without_vote), edits_files: true, ..Overrides::NONE },
+    },
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {

@@ -41,8 +41,6 @@ pub(crate) mod truncate_log;
 mod twin;
 mod upgrade;
 
-use std::sync::LazyLock;
-
 pub use crash_at::{POINTS, kinds_of_points, strikes_at_files, strikes_first_start};
 pub use disk_full::NAME as DISK_FULL;
 pub use remove_member::removes_for_good;
@@ -50,57 +48,54 @@ pub use stall_thread::{
     CALLEES as STALL_CALLEES, NAME as STALL_THREAD, PLACES as STALL_PLACES, stall_means, stalled_places,
 };
 
-use crate::description::FaultTraits;
 use crate::fault::FaultKind;
 
-/// Every kind of fault with its description, in the order of the reference page.
-pub(crate) static FAULTS: &[(FaultKind, FaultTraits)] = &[
-    (partition::KIND, partition::TRAITS),
-    (network::KIND, network::TRAITS),
-    (flap::KIND, flap::TRAITS),
-    (connections::KIND, connections::TRAITS),
-    (hold_traffic::KIND, hold_traffic::TRAITS),
-    (messages::KIND, messages::TRAITS),
-    (kill::KIND, kill::TRAITS),
-    (stop::KIND, stop::TRAITS),
-    (pause::KIND, pause::TRAITS),
-    (cascade::KIND, cascade::TRAITS),
-    (rolling_restart::KIND, rolling_restart::TRAITS),
-    (change_address::KIND, change_address::TRAITS),
-    (crash_at::KIND, crash_at::TRAITS),
-    (stall_thread::KIND, stall_thread::TRAITS),
-    (starve::KIND, starve::TRAITS),
-    (descriptors::KIND, descriptors::TRAITS),
-    (memory::KIND, memory::TRAITS),
-    (twin::KIND, twin::TRAITS),
-    (power_failure::KIND, power_failure::TRAITS),
-    (disk_error::KIND, disk_error::TRAITS),
-    (disk_full::KIND, disk_full::TRAITS),
-    (disk_slow::KIND, disk_slow::TRAITS),
-    (disk_flip::KIND, disk_flip::TRAITS),
-    (disk_damage::KIND, disk_damage::TRAITS),
-    (clock::KIND, clock::TRAITS),
-    (truncate_log::KIND, truncate_log::TRAITS),
-    (lose_vote::KIND, lose_vote::TRAITS),
-    (lose_term::KIND, lose_term::TRAITS),
-    (edit_hard_state::KIND, edit_hard_state::TRAITS),
-    (corrupt_record::KIND, corrupt_record::TRAITS),
-    (data_damage::KIND, data_damage::TRAITS),
-    (campaign::KIND, campaign::TRAITS),
-    (transfer_leader::KIND, transfer_leader::TRAITS),
-    (take_snapshot::KIND, take_snapshot::TRAITS),
-    (remove_member::KIND, remove_member::TRAITS),
-    (add_member::KIND, add_member::TRAITS),
-    (change_members::KIND, change_members::TRAITS),
-    (reconfigure::KIND, reconfigure::TRAITS),
-    (upgrade::KIND, upgrade::TRAITS),
-    (action::KIND, action::TRAITS),
+static FAULTS: &[FaultKind] = &[
+    partition::KIND,
+    network::KIND,
+    flap::KIND,
+    connections::KIND,
+    hold_traffic::KIND,
+    messages::KIND,
+    kill::KIND,
+    stop::KIND,
+    pause::KIND,
+    cascade::KIND,
+    rolling_restart::KIND,
+    change_address::KIND,
+    crash_at::KIND,
+    stall_thread::KIND,
+    starve::KIND,
+    descriptors::KIND,
+    memory::KIND,
+    twin::KIND,
+    power_failure::KIND,
+    disk_error::KIND,
+    disk_full::KIND,
+    disk_slow::KIND,
+    disk_flip::KIND,
+    disk_damage::KIND,
+    clock::KIND,
+    truncate_log::KIND,
+    lose_vote::KIND,
+    lose_term::KIND,
+    edit_hard_state::KIND,
+    corrupt_record::KIND,
+    data_damage::KIND,
+    campaign::KIND,
+    transfer_leader::KIND,
+    take_snapshot::KIND,
+    remove_member::KIND,
+    add_member::KIND,
+    change_members::KIND,
+    reconfigure::KIND,
+    upgrade::KIND,
+    action::KIND,
 ];
 
 /// Every kind of fault, in the order of the reference page.
 pub fn registry() -> &'static [FaultKind] {
-    static KINDS: LazyLock<Vec<FaultKind>> = LazyLock::new(|| FAULTS.iter().map(|(kind, _)| *kind).collect());
-    &KINDS
+    FAULTS
 }
 
 /// The faults that have two names: that of the registry, and that of the verb of scenarios. Both work in both places.
@@ -119,14 +114,14 @@ pub fn find(name: &str) -> Option<&'static FaultKind> {
 
 /// Whether a fault may change, copy or wipe the files of a node that is down.
 pub fn edits_files(kind: &str, params: &vocabulary::params::Params) -> bool {
-    let needs = find(kind).map(|kind| (kind.needs)(params)).unwrap_or_default();
-    let editors =
-        [data_damage::KIND, lose_term::KIND, lose_vote::KIND, remove_member::KIND, truncate_log::KIND];
-    needs.edits || needs.returns || needs.spare.is_some() || editors.iter().any(|editor| editor.name == kind)
+    find(kind).is_some_and(|kind| {
+        let needs = (kind.needs)(params);
+        needs.edits || needs.returns || needs.spare.is_some() || kind.traits.overrides.edits_files
+    })
 }
 
 /// Whether a fault can make a disk refuse a write.
 pub fn refuses_writes(kind: &str, params: &vocabulary::params::Params) -> bool {
-    let fails_writes = || disk_error::disk_fault(params).is_ok_and(|fault| fault.refuses_writes());
-    kind == disk_full::KIND.name || (kind == disk_error::KIND.name && fails_writes())
+    let by_settings = find(kind).and_then(|kind| kind.traits.overrides.refuses_writes);
+    by_settings.is_some_and(|refuses| refuses(params))
 }

@@ -75,15 +75,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: LinkSelector::needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: Some(FaultClass::NETWORK),
-    can_end_process: false,
-    silences_target: None,
-    acts_on_links: true,
-    is_drawn_by_hunts: true,
-    overrides: Overrides::NONE,
+    traits: FaultTraits {
+        class: Some(FaultClass::NETWORK),
+        can_end_process: false,
+        silences_target: None,
+        acts_on_links: true,
+        is_drawn_by_hunts: true,
+        overrides: Overrides::NONE,
+    },
 };
 
 /// The default shaping, used if the settings name no defect of the line.

@@ -78,15 +78,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: Some(FaultClass::NETWORK),
-    can_end_process: false,
-    silences_target: Some(Silence::CutOff),
-    acts_on_links: true,
-    is_drawn_by_hunts: true,
-    overrides: Overrides { phrase: Some(|_| "a partition".to_owned()), ..Overrides::NONE },
+    traits: FaultTraits {
+        class: Some(FaultClass::NETWORK),
+        can_end_process: false,
+        silences_target: Some(Silence::CutOff),
+        acts_on_links: true,
+        is_drawn_by_hunts: true,
+        overrides: Overrides { phrase: Some(|_| "a partition".to_owned()), ..Overrides::NONE },
+    },
 };
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

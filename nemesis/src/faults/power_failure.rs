@@ -62,15 +62,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: Some(FaultClass::POWER_FAILURE),
-    can_end_process: true,
-    silences_target: Some(Silence::PoweredOff),
-    acts_on_links: false,
-    is_drawn_by_hunts: true,
-    overrides: Overrides { simpler: Some(&super::kill::KIND), ..Overrides::NONE },
+    traits: FaultTraits {
+        class: Some(FaultClass::POWER_FAILURE),
+        can_end_process: true,
+        silences_target: Some(Silence::PoweredOff),
+        acts_on_links: false,
+        is_drawn_by_hunts: true,
+        overrides: Overrides { simpler: Some(&super::kill::KIND), ..Overrides::NONE },
+    },
 };
 
 struct PowerFailure {

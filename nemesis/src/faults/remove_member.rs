@@ -42,15 +42,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: Some(FaultClass::MEMBERS),
-    can_end_process: true,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: true,
-    overrides: Overrides { unsupported: Some(unsupported), ..Overrides::NONE },
+    traits: FaultTraits {
+        class: Some(FaultClass::MEMBERS),
+        can_end_process: true,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: true,
+        overrides: Overrides { unsupported: Some(unsupported), edits_files: true, ..Overrides::NONE },
+    },
 };
 
 /// Whether a fault is a `remove-member` with `back: false`.

@@ -50,18 +50,17 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: Selector::needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: Some(FaultClass::KILL),
-    can_end_process: true,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: true,
-    overrides: Overrides {
-        phrase: Some(|_| "a rolling restart".to_owned()),
-        is_graceful: Some(|params| settings::text(params, "how") == Ok("stop")),
-        ..Overrides::NONE
+    traits: FaultTraits {
+        class: Some(FaultClass::KILL),
+        can_end_process: true,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: true,
+        overrides: Overrides {
+            phrase: Some(|_| "a rolling restart".to_owned()),
+            is_graceful: Some(|params| settings::text(params, "how") == Ok("stop")),
+            ..Overrides::NONE
+        },
     },
 };
 

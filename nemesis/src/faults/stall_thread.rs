@@ -60,15 +60,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: Selector::needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: Some(FaultClass::STALL),
-    can_end_process: false,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: false,
-    overrides: Overrides::NONE,
+    traits: FaultTraits {
+        class: Some(FaultClass::STALL),
+        can_end_process: false,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: false,
+        overrides: Overrides::NONE,
+    },
 };
 
 /// The places that a fault names, if it stalls threads. The list is empty if it draws them.

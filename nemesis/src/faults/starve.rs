@@ -44,15 +44,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: Selector::needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: Some(FaultClass::PAUSE),
-    can_end_process: false,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: false,
-    overrides: Overrides::NONE,
+    traits: FaultTraits {
+        class: Some(FaultClass::PAUSE),
+        can_end_process: false,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: false,
+        overrides: Overrides::NONE,
+    },
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {

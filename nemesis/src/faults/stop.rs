@@ -32,18 +32,17 @@ pub(crate) const KIND: FaultKind = FaultKind {
     settings: &[TARGET, FOR, LIMIT, GRACE, THEN],
     needs: Selector::needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: Some(FaultClass::KILL),
-    can_end_process: true,
-    silences_target: Some(Silence::ShutDown),
-    acts_on_links: false,
-    is_drawn_by_hunts: true,
-    overrides: Overrides {
-        phrase: Some(|_| "a stop with SIGTERM".to_owned()),
-        is_graceful: Some(|_| true),
-        ..Overrides::NONE
+    traits: FaultTraits {
+        class: Some(FaultClass::KILL),
+        can_end_process: true,
+        silences_target: Some(Silence::ShutDown),
+        acts_on_links: false,
+        is_drawn_by_hunts: true,
+        overrides: Overrides {
+            phrase: Some(|_| "a stop with SIGTERM".to_owned()),
+            is_graceful: Some(|_| true),
+            ..Overrides::NONE
+        },
     },
 };
 

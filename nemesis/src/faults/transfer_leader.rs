@@ -31,15 +31,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     }],
     needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: None,
-    can_end_process: false,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: true,
-    overrides: Overrides::NONE,
+    traits: FaultTraits {
+        class: None,
+        can_end_process: false,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: true,
+        overrides: Overrides::NONE,
+    },
 };
 
 struct TransferLeader {

@@ -37,15 +37,14 @@ pub(crate) const KIND: FaultKind = FaultKind {
     ],
     needs: Selector::needs,
     build,
-};
-
-pub(crate) const TRAITS: FaultTraits = FaultTraits {
-    class: None,
-    can_end_process: true,
-    silences_target: None,
-    acts_on_links: false,
-    is_drawn_by_hunts: false,
-    overrides: Overrides { unsupported: Some(without_log), ..Overrides::NONE },
+    traits: FaultTraits {
+        class: None,
+        can_end_process: true,
+        silences_target: None,
+        acts_on_links: false,
+        is_drawn_by_hunts: false,
+        overrides: Overrides { unsupported: Some(without_log), edits_files: true, ..Overrides::NONE },
+    },
 };
 
 fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {

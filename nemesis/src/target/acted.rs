@@ -23,7 +23,6 @@ const RETRY_LIMIT: Duration = Duration::from_secs(8);
 const INTERVAL: Duration = Duration::from_millis(250);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Acted {
     pub name: String,
     pub targets: Vec<NodeId>,

@@ -231,7 +231,3 @@ pub fn before(target: &Target, control: &dyn ClusterControl) -> Before {
 pub fn effect(target: &Target, before: &Before, control: &dyn ClusterControl) -> Effect {
     target.family().effect(before, control)
 }
-
-#[deprecated(note = "renamed to `FaultyDisks`")]
-#[doc(hidden)]
-pub type DiskTroubled = FaultyDisks;

@@ -39,7 +39,6 @@ fn report_exits(report: String, exits: NewMemberExits, control: &dyn ClusterCont
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Rejoined {
     pub node: NodeId,
     /// The part of a new member while the fault lasts. `None`: the node is a voter, and is out while the fault lasts.

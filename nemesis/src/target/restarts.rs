@@ -335,7 +335,3 @@ fn in_words(outcome: &StartOutcome) -> String {
         StartOutcome::Refused { status, said, .. } => format!("it refused to start ({status}): {said}"),
     }
 }
-
-#[deprecated(note = "renamed to `StopMethod`")]
-#[doc(hidden)]
-pub use self::StopMethod as Way;

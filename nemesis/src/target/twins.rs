@@ -151,7 +151,3 @@ fn has_reached_a_node(host: NodeId, control: &dyn ClusterControl) -> bool {
         frames.passed + frames.dropped > 0
     })
 }
-
-#[deprecated(note = "renamed to `TwinStorage`")]
-#[doc(hidden)]
-pub use self::TwinStorage as Store;

@@ -107,7 +107,7 @@ fn params_of_the_wrong_type_are_refused_without_a_panic() {
                 (kind.build)(&wrong, 3).err().unwrap_or_else(|| panic!("{}: {}", kind.name, setting.name));
             assert!(why.contains(setting.name), "{why}");
             wrong.0.remove(setting.name);
-            // Programs that were written for 0.1.0 do not know the later settings.
+            // Plans of earlier releases lack the later settings.
             let is_later = matches!(
                 (kind.name, setting.name),
                 (_, "peer" | "grace" | "then")

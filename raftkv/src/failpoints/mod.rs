@@ -222,18 +222,6 @@ fn crash(point: Point, at: &At) -> ! {
     }
 }
 
-#[deprecated(note = "renamed to `PointAction`")]
-#[doc(hidden)]
-pub use self::PointAction as Action;
-
-#[deprecated(note = "renamed to `HeldAtPoint`")]
-#[doc(hidden)]
-pub type Held = HeldAtPoint;
-
-#[deprecated(note = "renamed to `FailpointPlan`")]
-#[doc(hidden)]
-pub type Plan = FailpointPlan;
-
 #[cfg(test)]
 mod tests {
     use super::*;

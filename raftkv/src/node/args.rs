@@ -70,13 +70,7 @@ pub struct Args {
     )]
     pub failpoints: Vec<FailpointPlan>,
     /// After this time, a client is told that its outcome is unknown. Write 10s, or a number of milliseconds
-    #[arg(
-        long = "request-timeout",
-        visible_alias = "request-timeout-ms",
-        value_name = "DURATION",
-        default_value = "10s",
-        value_parser = milliseconds
-    )]
+    #[arg(long = "request-timeout", value_name = "DURATION", default_value = "10s", value_parser = milliseconds)]
     pub request_timeout_ms: u64,
 }
 
@@ -209,7 +203,7 @@ mod tests {
         );
         assert_eq!(rule_text(&rules(&args).unwrap(), "read_mode"), "local");
         for (timeout, ms) in
-            [("", 10_000), (" --request-timeout-ms 400", 400), (" --request-timeout 1m30s", 90_000)]
+            [("", 10_000), (" --request-timeout 400", 400), (" --request-timeout 1m30s", 90_000)]
         {
             assert_eq!(parse(&format!("{line}{timeout}")).unwrap().request_timeout_ms, ms, "{timeout}");
         }

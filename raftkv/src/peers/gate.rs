@@ -497,31 +497,3 @@ impl MessageSummary {
 #[cfg(test)]
 #[path = "gate_tests.rs"]
 mod tests;
-
-#[deprecated(note = "renamed to `GateAction`")]
-#[doc(hidden)]
-pub use self::GateAction as Action;
-
-#[deprecated(note = "renamed to `GateFilter`")]
-#[doc(hidden)]
-pub type Filter = GateFilter;
-
-#[deprecated(note = "renamed to `MessageType`")]
-#[doc(hidden)]
-pub use self::MessageType as Kind;
-
-#[deprecated(note = "renamed to `GateOrder`")]
-#[doc(hidden)]
-pub use self::GateOrder as Order;
-
-#[deprecated(note = "renamed to `GateRule`")]
-#[doc(hidden)]
-pub type Rule = GateRule;
-
-#[deprecated(note = "renamed to `MessageSummary`")]
-#[doc(hidden)]
-pub type Seen = MessageSummary;
-
-#[deprecated(note = "renamed to `GateState`")]
-#[doc(hidden)]
-pub type State = GateState;

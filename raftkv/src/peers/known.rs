@@ -158,10 +158,6 @@ impl KnownPeers {
     }
 }
 
-#[deprecated(note = "renamed to `KnownPeers`")]
-#[doc(hidden)]
-pub type Acquaintances = KnownPeers;
-
 #[cfg(test)]
 mod tests {
     use super::*;

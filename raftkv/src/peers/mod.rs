@@ -293,7 +293,3 @@ fn size(message: &Message) -> usize {
 
 #[cfg(test)]
 mod tests;
-
-#[deprecated(note = "renamed to `QueueLimit`")]
-#[doc(hidden)]
-pub use self::QueueLimit as Patience;

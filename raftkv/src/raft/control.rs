@@ -129,15 +129,3 @@ impl Raft {
         OrderOutcome::Done(None)
     }
 }
-
-#[deprecated(note = "renamed to `MembershipChange`")]
-#[doc(hidden)]
-pub use self::MembershipChange as Change;
-
-#[deprecated(note = "renamed to `AdminCommand`")]
-#[doc(hidden)]
-pub use self::AdminCommand as Order;
-
-#[deprecated(note = "renamed to `MemberKind`")]
-#[doc(hidden)]
-pub use self::MemberKind as Part;

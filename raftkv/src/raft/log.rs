@@ -360,10 +360,6 @@ pub(super) fn log_of(terms: &[u64]) -> Log {
     log
 }
 
-#[deprecated(note = "renamed to `CommandBytes`")]
-#[doc(hidden)]
-pub use self::CommandBytes as Command;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -321,11 +321,3 @@ pub(super) enum TermCheck {
     /// The term of the message is over.
     Stale,
 }
-
-#[deprecated(note = "renamed to `CampaignReason`")]
-#[doc(hidden)]
-pub use self::CampaignReason as Occasion;
-
-#[deprecated(note = "renamed to `ForeignKind`")]
-#[doc(hidden)]
-pub use self::ForeignKind as GuestKind;

@@ -118,7 +118,3 @@ impl Raft {
         }
     }
 }
-
-#[deprecated(note = "renamed to `RecoveryStatus`")]
-#[doc(hidden)]
-pub use self::RecoveryStatus as Standing;

@@ -236,14 +236,6 @@ impl Raft {
     }
 }
 
-#[deprecated(note = "renamed to `SnapshotSessions`")]
-#[doc(hidden)]
-pub use self::SnapshotSessions as Sessions;
-
-#[deprecated(note = "renamed to `SnapshotRequest`")]
-#[doc(hidden)]
-pub type Take = SnapshotRequest;
-
 #[cfg(test)]
 mod tests {
     use super::*;

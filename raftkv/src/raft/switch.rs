@@ -135,10 +135,6 @@ impl RuleValue for MillisRange {
     }
 }
 
-#[deprecated(note = "renamed to `RuleValue`")]
-#[doc(hidden)]
-pub use self::RuleValue as Switch;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -361,30 +361,6 @@ impl fmt::Display for Marks<'_> {
     }
 }
 
-#[deprecated(note = "renamed to `BootEvent`")]
-#[doc(hidden)]
-pub type Boot = BootEvent;
-
-#[deprecated(note = "renamed to `CommitEvent`")]
-#[doc(hidden)]
-pub type Commit = CommitEvent;
-
-#[deprecated(note = "renamed to `ConfigEvent`")]
-#[doc(hidden)]
-pub type Config = ConfigEvent;
-
-#[deprecated(note = "renamed to `RaftEvent`")]
-#[doc(hidden)]
-pub type Event = RaftEvent;
-
-#[deprecated(note = "renamed to `FsyncEvent`")]
-#[doc(hidden)]
-pub type Fsync = FsyncEvent;
-
-#[deprecated(note = "renamed to `VoteEvent`")]
-#[doc(hidden)]
-pub type Vote = VoteEvent;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -90,10 +90,6 @@ impl SimClocks {
     }
 }
 
-#[deprecated(note = "renamed to `SimClocks`")]
-#[doc(hidden)]
-pub type Clocks = SimClocks;
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -316,7 +316,3 @@ impl InvariantChecker {
         Ok(())
     }
 }
-
-#[deprecated(note = "renamed to `InvariantViolation`")]
-#[doc(hidden)]
-pub use self::InvariantViolation as Finding;

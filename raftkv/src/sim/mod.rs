@@ -183,23 +183,3 @@ pub fn hunt(preset: &str, rules: &str, first: u64, seeds: u64) -> Option<(u64, I
 /// The values in [`UNSAFE_RULES`] that need a rare order of events. A script in `testdata/` or a fixed seed shows each.
 pub const NEEDS_MANY_SEEDS: &[&str] =
     &["membership=single config_requires_current_term_commit=false", "snapshot_contents=latest_config"];
-
-#[deprecated(note = "renamed to `MembershipPlan`")]
-#[doc(hidden)]
-pub type Coming = MembershipPlan;
-
-#[deprecated(note = "renamed to `SimReport`")]
-#[doc(hidden)]
-pub type Report = SimReport;
-
-#[deprecated(note = "renamed to `Scenario`")]
-#[doc(hidden)]
-pub type Shape = Scenario;
-
-#[deprecated(note = "renamed to `FaultPattern`")]
-#[doc(hidden)]
-pub use self::FaultPattern as Storm;
-
-#[deprecated(note = "renamed to `InvariantViolation`")]
-#[doc(hidden)]
-pub use self::InvariantViolation as Finding;

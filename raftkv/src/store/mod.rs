@@ -425,11 +425,3 @@ enum Collection {
 
 #[cfg(test)]
 mod tests;
-
-#[deprecated(note = "renamed to `CommandReply`")]
-#[doc(hidden)]
-pub use self::CommandReply as Reply;
-
-#[deprecated(note = "renamed to `StoredValue`")]
-#[doc(hidden)]
-pub use self::StoredValue as Value;

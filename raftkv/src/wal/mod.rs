@@ -485,7 +485,3 @@ fn head_frame(
 mod crash_tests;
 #[cfg(test)]
 mod tests;
-
-#[deprecated(note = "renamed to `FlippedBit`")]
-#[doc(hidden)]
-pub type Damage = FlippedBit;

@@ -54,7 +54,7 @@ fn numbers_locks_and_keys_that_end() {
 fn an_unknown_end_is_called_unknown() {
     for (reply, status, error) in [("unknown", 504, "unknown"), ("failed", 503, "failed")] {
         let cluster =
-            Cluster::started(1, &format!("--control --request-timeout-ms 50 --rule timeout_reply={reply}"));
+            Cluster::started(1, &format!("--control --request-timeout 50 --rule timeout_reply={reply}"));
         cluster.order(1, "fsync", r#"{"action":"hold"}"#);
         let response = cluster.request(1, "PUT", "/kv/x", "1").unwrap();
         assert_eq!((response.status, &response.json()["error"]), (status, &json!(error)), "{reply}");

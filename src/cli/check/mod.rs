@@ -19,7 +19,6 @@ mod transactions;
 use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 
-#[cfg(feature = "developer-tools")]
 use checker::history::formats::{Format, Reading};
 use deadline::Deadline;
 use judge::{JudgeLimits, Judged};
@@ -48,7 +47,6 @@ pub(super) struct Args {
 }
 
 /// How a history of this format is understood where nothing was typed.
-#[cfg(feature = "developer-tools")]
 pub(super) fn usual_reading(format: Format) -> Reading {
     Options::default().reading(format)
 }

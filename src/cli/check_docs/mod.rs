@@ -13,7 +13,6 @@ pub(super) const RAFT_PAPER: &str = "https://raft.github.io/raft.pdf";
 /// The checks that read the same kind of evidence.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-#[cfg_attr(not(feature = "developer-tools"), expect(dead_code))]
 pub(super) struct CheckGroup {
     pub(super) title: String,
     /// An introduction in Markdown, for the reference page.

@@ -40,7 +40,6 @@ pub struct Service {
 /// What happens when a service exits by itself.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Restart {
     /// The whole node exits with the service.
     #[default]

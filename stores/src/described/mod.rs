@@ -150,10 +150,6 @@ pub struct Description {
     pub maelstrom: Option<maelstrom::Exercise>,
     /// The name of the first node for a Maelstrom program.
     pub first_node: maelstrom::FirstNode,
-    /// Whether the file omits `first-node`, so that raftcheck may switch to the names that the program
-    /// expects.
-    #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub first_node_is_open: bool,
     /// Whether it violates `nodes-stay-up` if a process of a node, other than its first one, dies by a crash signal that raftcheck
     /// did not send. Otherwise that is a note.
     pub crash_is_violation: bool,

@@ -19,7 +19,6 @@ pub struct StatusQuestion {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum StatusField {
     Id,
     Group,
@@ -73,7 +72,6 @@ pub struct MembershipQuestion {
 
 /// The names that mean something to raftcheck.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum KnownAction {
     Transfer,
     Snapshot,

@@ -22,7 +22,6 @@ macro_rules! log_events {
     ($($variant:ident $name:literal $kind:ident [$($capture:literal)*] $about:literal,)*) => {
         /// What a line of a log can report.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-        #[non_exhaustive]
         pub enum LogEvent {
             $(#[doc = $about] #[serde(rename = $name)] $variant,)*
         }
@@ -80,7 +79,6 @@ impl LogEvent {
 /// How to read the logs of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct LogRules {
     /// One set of patterns for each program of the node that has terms of its own. The first is that of the
     /// store itself.
@@ -96,7 +94,6 @@ pub struct LogRules {
 /// The patterns for one program or library.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
-#[non_exhaustive]
 pub struct PatternSet {
     pub name: String,
     pub events: Vec<(LogEvent, String)>,
@@ -144,7 +141,6 @@ impl LogRules {
 /// The meaning of one line.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum LineMatch {
     Event(LoggedEvent),
     /// The line matches a pattern of `never`.
@@ -153,13 +149,8 @@ pub enum LineMatch {
     Note,
 }
 
-#[deprecated(note = "renamed to `LineMatch`")]
-#[doc(hidden)]
-pub use self::LineMatch as Finding;
-
 /// An event, with all that its pattern has captured.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct LoggedEvent {
     pub ev: LogEvent,
     /// The place of its patterns in [`LogRules::sets`].

@@ -91,21 +91,22 @@ fn txn_rw_register() {
 }
 
 #[test]
-fn the_old_names_have_no_n0_and_the_error_says_how_to_get_it() {
+fn names_from_n1_have_no_n0_and_the_error_says_how_to_get_it() {
     let done = run("echo", "renamed", "first-node: n1").exits(64);
     done.prints("not in `node_ids` (n1, n2, n3)").prints("`first-node: n0`");
 }
 
 #[test]
-fn a_program_that_crashes_on_the_name_n0_is_told_how_to_get_the_old_names() {
+fn a_program_that_crashes_on_the_name_n0_is_told_to_count_from_n1() {
     let done = run("echo", "from-n1", "").exits(64);
     done.prints("this node is `n0` for the program").prints("`first-node: n1`");
 }
 
 #[test]
-fn a_program_that_sends_to_a_node_of_the_old_names_is_started_again_with_them() {
-    run("echo", "knows-n3", "").exits(0).complains("started again with those names");
-    run("echo", "knows-n3", "first-node: n0").exits(64).prints("not in `node_ids` (n0, n1, n2)");
+fn a_program_that_sends_to_n3_of_three_nodes_is_told_to_count_from_n1() {
+    let done = run("echo", "knows-n3", "").exits(64);
+    done.prints("not in `node_ids` (n0, n1, n2)").prints("write `first-node: n1`");
+    run("echo", "knows-n3", "first-node: n1").exits(0);
 }
 
 #[test]

@@ -270,16 +270,6 @@ fn a_role_inherits_the_probes_only_if_clients_call_it() {
 }
 
 #[test]
-fn an_action_with_the_name_of_the_step_for_leases_stays_an_action() {
-    let text = format!("{MY_KV}actions: {{ grant-lease: {{ post: /lease }} }}\n");
-    let store = read_store("my-kv.yaml", text.as_bytes(), Path::new("/here")).unwrap();
-    let vocabulary = with_store(vocabulary(), "my-kv.yaml", store);
-    let source = "version: 1\nname: x\nsystem: { use: my-kv.yaml }\nsteps: [grant-lease: leader]\n";
-    let suite = crate::read("x.yaml", source.as_bytes(), &[], &vocabulary).unwrap();
-    assert_eq!(suite.script.unwrap().faults()[0].fault, "action");
-}
-
-#[test]
 fn a_store_that_is_added_for_each_run_takes_its_memory_once() {
     let kept = || {
         let store = read_store("my-kv.yaml", MY_KV.as_bytes(), "/".as_ref()).unwrap();

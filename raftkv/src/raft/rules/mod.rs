@@ -205,10 +205,6 @@ impl<'de> Deserialize<'de> for Rules {
     }
 }
 
-#[deprecated(note = "renamed to `RuleValue`")]
-#[doc(hidden)]
-pub use self::RuleValue as Switch;
-
 #[cfg(test)]
 mod tests {
     use super::*;

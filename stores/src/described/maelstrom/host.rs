@@ -19,7 +19,7 @@ use serde_json::{Value as Json, json};
 
 use super::raw::Object;
 use super::{
-    CLIENT_PORT, COUNT_FROM_N1, COUNTS_FROM_N1_FILE, Exercise, FirstNode, PEER_PORT, STRIDE, client_name,
+    CLIENT_PORT, COUNT_FROM_N1, Exercise, FirstNode, PEER_PORT, STRIDE, client_name,
     services,
 };
 use crate::ids::{CONTROL, NodeId};
@@ -176,12 +176,6 @@ impl Router {
         } else if dest == self.name() {
             self.deliver(message);
         } else {
-            if self.settings.members.iter().any(|(node, _)| FirstNode::N1.name(*node) == dest) {
-                // Without this file the run is not repeated, and the error below names the fix.
-                let directory =
-                    crate::node_directory::uncovered(&std::env::current_dir().unwrap_or_default());
-                let _ = std::fs::write(directory.join(COUNTS_FROM_N1_FILE), "");
-            }
             return Err(self.no_such_node(&dest, line));
         }
         Ok(())

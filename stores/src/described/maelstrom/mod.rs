@@ -13,7 +13,6 @@ mod services;
 use std::collections::BTreeMap;
 use std::io;
 use std::net::{IpAddr, TcpListener};
-use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::Duration;
@@ -22,7 +21,7 @@ use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use vocabulary::{Key, Value};
 
-use super::{CallTemplate, ClientDescription, Description};
+use super::{CallTemplate, ClientDescription};
 use crate::client::Client;
 pub use crate::facts::Exercise;
 use crate::ids::{CONTROL, NodeId};
@@ -36,31 +35,8 @@ const CLIENT_PORT: u16 = 8000;
 /// The number of a client or a message, modulo this, is the number of its node. So any node can answer any client.
 const STRIDE: u64 = 100;
 
-/// The fix for a program that was written when raftcheck gave the names `n1`, `n2` and so on.
+/// The fix for a program that expects the names `n1`, `n2` and so on.
 const COUNT_FROM_N1: &str = "If your program counts from n1, write `first-node: n1` in the store file";
-
-/// The file that a host leaves in the directory of its node if the program has used a name that only [`FirstNode::N1`] has.
-const COUNTS_FROM_N1_FILE: &str = "counts-from-n1";
-
-impl Description {
-    /// Whether a run of this store, which is in `run`, was given the wrong names: the file leaves them open, and the program has
-    /// shown that it counts from `n1`. Such a run says nothing about the program.
-    pub fn had_wrong_node_names(&self, run: &Path) -> bool {
-        let mut nodes = std::fs::read_dir(run.join("nodes")).into_iter().flatten().flatten();
-        self.first_node_is_open && nodes.any(|node| node.path().join(COUNTS_FROM_N1_FILE).exists())
-    }
-
-    /// Gives the program the names `n1`, `n2` and so on, and returns the note for the user.
-    pub fn count_nodes_from_n1(&mut self) -> String {
-        self.first_node = FirstNode::N1;
-        self.first_node_is_open = false;
-        format!(
-            "note: {} sent a message to a node that exists only if the names begin with n1, so it is started again with those \
-             names. Write `first-node: n1` in the store file to skip the first attempt",
-            self.name
-        )
-    }
-}
 
 /// The name that a program gets for the first node. Suites and run directories always call that node `n1`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -394,7 +394,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             None => None,
             Some(entry) => Some(args::duration(&entry.value, "within", out)?),
         };
-        let verb = if verbs().contains(&given.verb) && !self.is_own_grant_action(&given) {
+        let verb = if verbs().contains(&given.verb) {
             reader_of(given.verb)(self, &given, &mut fields, out)
         } else {
             self.action(&given, out)
@@ -408,14 +408,6 @@ impl<'r, 'n> Reader<'r, 'n> {
         let text = format!("{}: {}", given.verb, args::shown(given.value));
         // The place of the verb; `number_lines` makes a line of it.
         Some(ScriptStep { line: given.place.range.start, text, label, note, within_ns, verb })
-    }
-
-    /// Release 0.2.0 has no step `grant-lease`, so a suite may mean an action of its store by that name. No action takes a `key`.
-    fn is_own_grant_action(&self, given: &Given<'_>) -> bool {
-        let mut actions = self.system.entry.into_iter().flat_map(|system| system.facts.actions());
-        given.verb == "grant-lease"
-            && given.value.entry("key").is_none()
-            && actions.any(|action| action.name == given.verb)
     }
 
     /// The one key of a step that is its verb.
