@@ -49,6 +49,6 @@ pub use stores::{client, edit, ids, messages, order, storage, system, view};
 
 /// The stores that raftcheck can run.
 pub mod systems {
+    pub use stores::raftkv;
     pub use stores::registry::{SystemBuilder, SystemKind, SystemOptions, registry, registry_with};
-    pub use stores::{etcd, raftkv};
 }

@@ -46,8 +46,15 @@ pub struct Overrides {
 pub type StoreCheck = fn(&Params, &StoreFacts) -> Option<String>;
 
 impl Overrides {
-    pub const NONE: Self =
-        Self { class_id: None, phrase: None, is_graceful: None, simpler: None, unsupported: None, edits_files: false, refuses_writes: None };
+    pub const NONE: Self = Self {
+        class_id: None,
+        phrase: None,
+        is_graceful: None,
+        simpler: None,
+        unsupported: None,
+        edits_files: false,
+        refuses_writes: None,
+    };
 }
 
 /// A real event that several faults stand for. Findings that needed faults of the same class are counted as one.

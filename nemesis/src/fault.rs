@@ -6,7 +6,7 @@
 use cluster::cluster::{DiskFaultScope, FailingDisk};
 use cluster::control::ClusterControl;
 use cluster::order::OrderKind;
-use cluster::system::{BoxFuture, Capabilities};
+use cluster::system::{BoxFuture, StoreFacts};
 use rand::Rng;
 use serde::{Deserialize, Serialize};
 use vocabulary::params::{Params, Setting};
@@ -130,21 +130,21 @@ impl Requirements {
     }
 
     /// The requirements that this system lacks, in words; empty if nothing.
-    pub fn missing(&self, capabilities: &Capabilities) -> Vec<String> {
+    pub fn missing(&self, facts: &StoreFacts) -> Vec<String> {
         let mut missing = Vec::new();
-        if self.edits && !capabilities.edits {
+        if self.edits && !facts.has_editor {
             missing.push("raftcheck does not know how to edit the files of its stopped nodes".to_owned());
         }
-        if self.roles && !capabilities.roles {
+        if self.roles && !facts.reports_leader {
             missing.push("it does not report its leader".to_owned());
         }
-        if self.starts && !capabilities.starts {
+        if self.starts && !facts.has_start_options {
             missing.push("its nodes cannot be started under rules of their own".to_owned());
         }
-        if self.returns && !capabilities.returns {
+        if self.returns && !facts.takes_members_back {
             missing.push("a member that was removed cannot come back: a store file needs actions to remove and to add one".to_owned());
         }
-        if let Some(order) = self.order.filter(|order| !capabilities.orders.contains(order)) {
+        if let Some(order) = self.order.filter(|order| !facts.orders.contains(order)) {
             missing.push(format!("its nodes cannot be told to {order}"));
         }
         missing

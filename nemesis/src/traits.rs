@@ -6,9 +6,9 @@ use cluster::points::CrashEffect;
 use vocabulary::params::Params;
 
 pub use crate::description::{FaultClass, FaultTraits, Overrides, Silence, StoreCheck};
+use crate::faults;
 pub use crate::faults::action::NAME as ACTION;
 pub use crate::faults::crash_at::NAME as CRASH_AT;
-use crate::faults;
 
 /// The name and the description of every fault, in the order of the registry.
 pub fn all() -> impl Iterator<Item = (&'static str, &'static FaultTraits)> {

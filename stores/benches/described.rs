@@ -1,7 +1,7 @@
-//! The cost of one write through each kind of described client, beside the Rust client of etcd: `cargo bench -p stores --bench described`.
+//! The cost of one write through each kind of described client: `cargo bench -p stores --bench described`.
 //!
 //! The clients take turns, one call at a time, at a server on loopback that answers at once. The HTTP template and the client
-//! program (Python, with a plain socket) send the same request as the Rust client.
+//! program (Python, with a plain socket) send the same request.
 
 use std::io::{Read, Write};
 use std::net::{Ipv4Addr, TcpListener, TcpStream};
@@ -10,11 +10,10 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value as Json, json};
 use stores::described::Described;
-use stores::registry::SystemOptions;
 use stores::system::{NodeId, System};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
-/// An address that nothing else on the host listens on, with the port of etcd.
+/// An address that nothing else on the host listens on.
 const SERVER: (Ipv4Addr, u16) = (Ipv4Addr::new(127, 0, 77, 98), 2379);
 const TURNS: usize = 15;
 const CALLS: u32 = 2000;
@@ -55,7 +54,6 @@ async fn main() {
     });
     let body = r#"{"key":"{key:base64}","value":"{value:base64}"}"#;
     let systems = [
-        ("Rust client of etcd", (stores::etcd::KIND.build)(&SystemOptions::default()).expect("etcd")),
         (
             "HTTP template",
             described(

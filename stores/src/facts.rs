@@ -1,7 +1,7 @@
 //! What the harness needs to know about a store, beside how to start it and speak to it.
 //!
-//! Invariant: every store supplies these facts, whether it is written in Rust or described by a file. Outside this crate, nobody
-//! asks which of the two it is, or what it is called. A new need becomes a field here, with a default.
+//! Invariant: every store supplies these facts, whether it is written in Rust or described by a file. Outside this crate, no verdict
+//! depends on which of the two it is, or on what it is called. A new need becomes a field here, with a default.
 
 use std::time::Duration;
 
@@ -12,36 +12,52 @@ use vocabulary::lease;
 use crate::ids::NodeId;
 use crate::isolation::SqlFacts;
 use crate::obstacle::{self, Outlook};
+use crate::order::OrderKind;
 use crate::repair::RepairFacts;
 use crate::roles::RoleFacts;
 use crate::search::{HuntVariations, SearchProfile};
 use crate::storage::{FileKind, MissingFiles, Storage};
 
-/// The facts about a store. Begin with [`crate::system::Capabilities::facts`], and set what differs.
+/// The facts about a store. A suite that needs more than the store can do is refused before anything starts.
 #[derive(Clone, Debug, Default)]
 pub struct StoreFacts {
-    pub events: ToldEvents,
-    pub speaker: Speaker,
-    /// The port for clients, if the user has named it and may be wrong.
-    pub stated_port: Option<u16>,
-    /// How the user has said that a leader is recognised. If no node ever answers so, a run proves nothing.
-    pub leader_question: Option<LeaderQuestion>,
-    /// Whether a command, and not a request, tells that some node is ready.
-    pub is_ready_a_command: bool,
-    /// Whether a healthy follower is known to refuse calls and to name the leader.
-    pub followers_redirect: bool,
-    pub keeps: Keeps,
+    // The store as a whole.
+    /// Whether the user can correct what raftcheck assumes about the store, so that a hint may name the keys of a store file.
+    pub has_store_file: bool,
+    /// Whether its programs must be installed or built apart from raftcheck before a question can use it.
+    pub needs_installing: bool,
     /// Whether the latency and the recovery time of the store are unknown. The harness then uses longer
     /// timeouts.
     pub may_be_slow: bool,
+    /// The Maelstrom workload that the store implements, if it is a Maelstrom program.
+    pub exercise: Option<Exercise>,
+    /// A sentence for the user, if the store has other names for its nodes than raftcheck.
+    pub node_names: Option<String>,
+
+    // Its clients.
+    /// The functions of [`vocabulary::Op`] that its clients can perform, by name.
+    pub ops: &'static [&'static str],
+    /// Whether clients can read and write single values.
+    pub has_registers: bool,
+    /// Whether a client of one node can make other writes than plain ones.
+    pub has_write_modes: bool,
+    pub speaker: Speaker,
+    /// The port for clients, if the user has named it and may be wrong.
+    pub stated_port: Option<u16>,
+    /// Whether a healthy follower is known to refuse calls and to name the leader.
+    pub followers_redirect: bool,
     /// Whether the user has said which answers prove that a call had no effect.
     pub has_stated_refusals: bool,
-    /// Whether its programs must be installed or built apart from raftcheck before a question can use it.
-    pub needs_installing: bool,
-    /// Whether the crash of any process of a node violates `nodes-stay-up`.
-    pub crash_is_violation: bool,
+    /// `None` unless raftcheck's own clients speak SQL to the store.
+    pub sql: Option<SqlFacts>,
+    pub limits: CallLimits,
+
+    // Its promises.
+    pub keeps: Keeps,
     /// What reads promise under the settings in force, unless the store is only eventually consistent.
     pub consistency: Consistency,
+    /// The isolation level that the store file states. [`Self::promised_isolation`] is the one that checks demand.
+    pub isolation: Option<String>,
     /// For an eventually consistent store: the time after healing in which all nodes agree.
     pub converges_ns: Option<u64>,
     /// How long a replica of the healed cluster may lack a write, if that is stated.
@@ -50,31 +66,29 @@ pub struct StoreFacts {
     pub failover_ns: Option<u64>,
     /// How long the store may take to acknowledge writes again, if that is stated.
     pub recovery: Option<Duration>,
+    /// Whether the crash of any process of a node violates `nodes-stay-up`.
+    pub crash_is_violation: bool,
+
+    // What its nodes report.
+    pub events: ToldEvents,
+    /// Whether [`crate::system::System::observe`] reports roles, so that a fault can target `leader`.
+    pub reports_leader: bool,
+    /// How the user has said that a leader is recognised. If no node ever answers so, a run proves nothing.
+    pub leader_question: Option<LeaderQuestion>,
+    /// Whether a command, and not a request, tells that some node is ready.
+    pub is_ready_a_command: bool,
     /// Whether the user has said how the nodes list their members, for [`crate::system::System::listed_members`].
     pub has_membership: bool,
-    /// Whether the store has a [`crate::system::System::repair`].
-    pub has_repair: bool,
-    pub repair: RepairFacts,
-    /// The isolation level that the store file states. [`Self::promised_isolation`] is the one that checks demand.
-    pub isolation: Option<String>,
-    /// `None` unless raftcheck's own clients speak SQL to the store.
-    pub sql: Option<SqlFacts>,
-    /// The Maelstrom workload that the store implements, if it is a Maelstrom program.
-    pub exercise: Option<Exercise>,
-    /// A sentence for the user, if the store has other names for its nodes than raftcheck.
-    pub node_names: Option<String>,
-    /// Whether clients can read and write single values.
-    pub has_registers: bool,
-    pub search: SearchProfile,
-    pub hunt: HuntVariations,
+    /// The moments that its logs and its status show, and the checks that they can decide, by name.
+    pub reported_moments: Vec<&'static str>,
+    pub reported_checks: Vec<&'static str>,
+
+    // Its cluster, and how a node starts.
     /// The numbers of nodes that make sense, if they are stated. The first is the default.
     pub sizes: Vec<u16>,
     /// The roles of the nodes. Empty if the store declares nothing about their logs and actions.
     pub roles: Vec<RoleFacts>,
-    /// The moments that its logs and its status show, and the checks that they can decide, by name.
-    pub reported_moments: Vec<&'static str>,
-    pub reported_checks: Vec<&'static str>,
-    pub limits: CallLimits,
+    pub addressing: Addressing,
     /// Whether a node with an empty data directory has its own start command. After a crash during that
     /// start, it is unknown which command the restart needs.
     pub has_first_command: bool,
@@ -82,11 +96,25 @@ pub struct StoreFacts {
     pub has_prepare: bool,
     /// Whether `prepare` is a single request. After a crash, the store must then either serve or accept that request again.
     pub prepare_is_one_request: bool,
-    /// Whether a start of one node can differ only in its rules, and in none of the other options of
-    /// [`crate::system::Capabilities::starts`].
+    /// Whether a node can be started with rules and failpoints of its own, and without the announcement of its first start.
+    pub has_start_options: bool,
+    /// Whether the rules are the only one of those options.
     pub starts_by_rules_only: bool,
+
+    // What an operator can do.
+    /// The orders that [`crate::system::System::order`] takes.
+    pub orders: &'static [OrderKind],
+    /// Whether its nodes report who the members are, and one that was removed may come back.
+    pub takes_members_back: bool,
+    /// Whether the store has a [`crate::system::System::repair`].
+    pub has_repair: bool,
+    pub repair: RepairFacts,
+
+    // Its files.
     /// The files of the nodes that clients call.
     pub storage: Storage,
+    /// Whether [`crate::system::System::edit`] knows how to change the files of a stopped node.
+    pub has_editor: bool,
     /// The patterns of the files that hold no data, such as backups. Each is an absolute path, or starts at `{data}`, `{shared}`,
     /// `$HOME` or the working directory.
     pub not_data: Vec<String>,
@@ -96,9 +124,10 @@ pub struct StoreFacts {
     pub images: Vec<std::path::PathBuf>,
     /// The size of the simulated disk of each node, if that is stated.
     pub disk_bytes: Option<u64>,
-    /// Whether a program of the store edits its files, as [`crate::system::Capabilities::edits`] says.
-    pub has_editor: bool,
-    pub addressing: Addressing,
+
+    // Hunts.
+    pub search: SearchProfile,
+    pub hunt: HuntVariations,
 }
 
 /// What the reads of registers, lists, sets and counters promise.
@@ -224,6 +253,17 @@ pub struct ToldEvents {
 impl ToldEvents {
     /// The kinds of events that the harness sees for every store.
     const OF_ANY: EventKinds = EventKinds::of(&[EventKind::Boot, EventKind::Exit, EventKind::Log]);
+
+    /// The events of a store with such traces. If it reports its leader, its views show the changes of roles.
+    pub fn new(traced: EventKinds, reports_leader: bool) -> Self {
+        let sampled = if reports_leader { EventKinds::of(&[EventKind::Role]) } else { EventKinds::NONE };
+        Self { traced, sampled, reported: EventKinds::NONE }
+    }
+
+    /// Whether the nodes write a trace.
+    pub fn has_trace(self) -> bool {
+        self.traced != EventKinds::NONE
+    }
 
     /// The kinds that a fault or a step can wait for.
     pub fn visible(self) -> EventKinds {

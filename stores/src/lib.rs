@@ -11,7 +11,6 @@ mod drivers;
 pub mod edit;
 pub mod environment;
 pub mod error;
-pub mod etcd;
 pub mod facts;
 pub mod ids;
 pub mod intern;

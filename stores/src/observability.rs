@@ -63,7 +63,7 @@ impl RoleFacts {
 impl StoreFacts {
     /// Gives a store these roles, whose views have these fields, and all that follows from them.
     #[must_use]
-    pub(crate) fn with_roles(mut self, roles: Vec<RoleFacts>, fields: &[ViewField]) -> Self {
+    pub fn with_roles(mut self, roles: Vec<RoleFacts>, fields: &[ViewField]) -> Self {
         for (_, kinds, moments) in OF_FIELDS.iter().filter(|(field, ..)| fields.contains(field)) {
             self.events.reported = self.events.reported.and(EventKinds::of(kinds));
             self.reported_moments.extend(*moments);

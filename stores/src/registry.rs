@@ -10,10 +10,10 @@ use std::sync::Arc;
 
 use vocabulary::params::{Params, Setting};
 
+use crate::raftkv;
 use crate::rules::RuleBook;
 use crate::system::System;
 use crate::view::ViewField;
-use crate::{etcd, raftkv};
 
 /// Makes a system, or says what is wrong with the options.
 pub type SystemBuilder = &'static (dyn Fn(&SystemOptions) -> Result<Arc<dyn System>, String> + Send + Sync);
@@ -55,7 +55,7 @@ pub const BUNDLED: SystemKind = raftkv::KIND;
 
 /// The built-in stores, in the order in which they are listed.
 pub fn registry() -> &'static [SystemKind] {
-    &[raftkv::KIND, etcd::KIND]
+    &[raftkv::KIND]
 }
 
 /// The built-in stores and `more`. A store of `more` takes the place of a built-in one of the same name.
@@ -87,8 +87,8 @@ mod tests {
             let system = (kind.build)(&SystemOptions::default()).unwrap();
             assert_eq!(system.name(), kind.name);
             assert!(kind.example.contains(kind.name));
-            let capabilities = system.capabilities();
-            assert_eq!(capabilities.roles, kind.tells.contains(&ViewField::Role), "{}", kind.name);
+            let facts = system.facts();
+            assert_eq!(facts.reports_leader, kind.tells.contains(&ViewField::Role), "{}", kind.name);
         }
     }
 
@@ -99,13 +99,13 @@ mod tests {
         let build = move |_: &SystemOptions| -> Result<Arc<dyn System>, String> {
             Ok(Arc::new(raftkv::RaftKv::new(program.clone().into(), Vec::new())))
         };
-        let mine = SystemKind { name: intern::text(&name), build: Box::leak(Box::new(build)), ..etcd::KIND };
-        let kinds = registry_with(&[mine, SystemKind { summary: "Another.", ..etcd::KIND }]);
+        let mine = SystemKind { name: intern::text(&name), build: Box::leak(Box::new(build)), ..BUNDLED };
+        let kinds = registry_with(&[mine, SystemKind { summary: "Another.", ..BUNDLED }]);
         let names: Vec<&str> = kinds.iter().map(|kind| kind.name).collect();
-        assert_eq!(names, ["raftkv", "etcd", "mine"]);
-        assert_eq!(kinds[1].summary, "Another.");
+        assert_eq!(names, ["raftkv", "mine"]);
+        assert_eq!(kinds[0].summary, "Another.");
         assert!(
-            (kinds[2].build)(&SystemOptions::default()).unwrap().probe().is_err(),
+            (kinds[1].build)(&SystemOptions::default()).unwrap().probe().is_err(),
             "there is no such program"
         );
     }

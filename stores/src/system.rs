@@ -7,15 +7,13 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
-use vocabulary::event::{EventKind, EventKinds};
 use vocabulary::sql::TransactionOptions;
 
 use crate::action::ActionCall;
 use crate::client::Client;
 use crate::error::ControlError;
-use crate::facts::ToldEvents;
 use crate::node_directory::DataLocation;
-use crate::order::{Failpoint, Order, OrderKind};
+use crate::order::{Failpoint, Order};
 
 pub use crate::edit::FileEdit;
 pub use crate::facts::StoreFacts;
@@ -60,7 +58,7 @@ pub struct StartOptions {
 }
 
 impl StartOptions {
-    /// Whether the start needs no option of [`Capabilities::starts`], so that every system supports it.
+    /// Whether the start needs no option of [`StoreFacts::has_start_options`], so that every system supports it.
     pub fn is_plain(&self) -> bool {
         let otherwise = self.bootstrap != Bootstrap::AtFirstStart || self.cluster.is_some();
         self.rules.is_empty() && self.failpoints.is_empty() && !otherwise
@@ -99,40 +97,6 @@ pub struct NodeCommand {
     pub args: Vec<OsString>,
     /// Variables added to a minimal environment.
     pub env: Vec<(OsString, OsString)>,
-}
-
-/// The capabilities of the system. A suite that needs more is refused before anything starts.
-#[derive(Clone, Copy, Debug)]
-pub struct Capabilities {
-    /// The functions of [`vocabulary::Op`] (by name) that its client can perform.
-    pub ops: &'static [&'static str],
-    /// Whether its nodes write the trace that the protocol properties are judged from.
-    pub trace: bool,
-    /// Whether [`System::edit`] knows how to change the files of a stopped node.
-    pub edits: bool,
-    /// Whether [`System::observe`] reports roles, so that `leader` can be aimed at.
-    pub roles: bool,
-    /// The orders that [`System::order`] takes.
-    pub orders: &'static [OrderKind],
-    /// Whether a client of one node can make writes that are more than plain ones.
-    pub write_modes: bool,
-    /// Whether a node can be started with rules and failpoints of its own, and without the announcement of its first start.
-    pub starts: bool,
-    /// Whether its nodes report who the members are, and one that was removed may come back with what it knows.
-    pub returns: bool,
-}
-
-impl Capabilities {
-    /// The facts of a store that says no more than this.
-    pub fn facts(&self) -> StoreFacts {
-        let kinds_if = |has: bool, kinds| if has { kinds } else { EventKinds::NONE };
-        let events = ToldEvents {
-            traced: kinds_if(self.trace, EventKinds::TRACED),
-            sampled: kinds_if(self.roles, EventKinds::of(&[EventKind::Role])),
-            reported: EventKinds::NONE,
-        };
-        StoreFacts { events, has_registers: true, has_editor: self.edits, ..StoreFacts::default() }
-    }
 }
 
 /// The options of a client that calls only one node.
@@ -242,16 +206,12 @@ pub trait System: Send + Sync {
     /// The name in suite files.
     fn name(&self) -> &'static str;
 
-    fn capabilities(&self) -> Capabilities;
+    /// What the store can do, and what else the harness needs to know about it.
+    fn facts(&self) -> &StoreFacts;
 
     /// What `{members}` stands for at this node, if the store has a store file.
     fn member_list(&self, _node: &NodeSpec) -> Option<String> {
         None
-    }
-
-    /// The other facts that the harness needs about the store.
-    fn facts(&self) -> StoreFacts {
-        self.capabilities().facts()
     }
 
     /// Where this node may keep its data.
@@ -280,7 +240,7 @@ pub trait System: Send + Sync {
     }
 
     /// The command that starts this node, on its first start and on every later one. A start that is not plain is asked
-    /// for only where [`Capabilities::starts`] says so.
+    /// for only where [`StoreFacts::has_start_options`] says so.
     fn command(&self, node: &NodeSpec) -> NodeCommand;
 
     /// A command of this system as another build of the store runs it. By default another executable gets the same

@@ -125,12 +125,9 @@ fn both_names_of_an_option_are_understood() {
             format!("raftcheck {command} --id n1 --members n1=127.0.0.1 --data-dir d --rule a=1 --set b=2");
         assert_eq!(rules(&line), ["a=1", "b=2"]);
     }
-    for line in [
-        "doctor --json",
-        "doctor --format json",
-        "run --all-checks --duration 5s",
-        "hunt --details --forget",
-    ] {
+    for line in
+        ["doctor --json", "doctor --format json", "run --all-checks --duration 5s", "hunt --details --forget"]
+    {
         let words = ["raftcheck"].into_iter().chain(line.split(' '));
         assert!(raftcheck::cli::command().try_get_matches_from(words).is_ok(), "{line}");
     }

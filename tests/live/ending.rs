@@ -199,7 +199,7 @@ const ETCD: &str = "version: 1\nname: other\nsystem: { use: etcd, nodes: 3 }\n\
 fn a_system_that_is_not_installed_comes_with_the_command_that_installs_it() {
     let place = Place::new();
     let done = finish(place.command(ETCD, &[]).env("PATH", place.path())).exits(77);
-    done.complains("etcd is not installed").complains("to fix it: apt-get install -y etcd-server");
+    done.complains("etcd is not on this host").complains("to fix it: apt-get install -y etcd-server");
     assert!(place.runs().is_empty());
 }
 

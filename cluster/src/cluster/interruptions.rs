@@ -48,7 +48,7 @@ impl NodeHost {
 impl Cluster {
     /// The node that matters most of those whose calls the harness may have interrupted.
     pub fn interruptible_node(&self) -> Option<InterruptibleNode> {
-        // The bundled stores and etcd need no tracer, because their signal handlers have `SA_RESTART`.
+        // The bundled stores need no tracer, because their signal handlers have `SA_RESTART`.
         if self.system.is_one_process() {
             return None;
         }

@@ -327,7 +327,8 @@ impl Cluster {
             tracing::warn!("TCP keeps its usual timers, so healed links come back late: {error}");
         }
         if pace.speed > 1 {
-            let raw = if cluster.system.capabilities().trace { RawClock::True } else { RawClock::Faster };
+            let raw =
+                if cluster.system.facts().events.has_trace() { RawClock::True } else { RawClock::Faster };
             NodeClock::speed_up(
                 cluster.nodes.iter().filter_map(|node| node.machine.clock()),
                 pace.speed,

@@ -233,7 +233,7 @@ impl Cluster {
         let is_of_repair = self.system.facts().repair.has_start
             && *how == StartAs { bootstrap: Bootstrap::Announced, ..StartAs::default() };
         if !(plain || is_of_repair)
-            && (!self.system.capabilities().starts
+            && (!self.system.facts().has_start_options
                 || (!by_rules_only && self.system.facts().starts_by_rules_only))
         {
             let message = format!("{} nodes cannot be started otherwise than the others", self.system.name());

@@ -1,7 +1,7 @@
 //! What many scenes need: waiting, and clusters of shell scripts.
 
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
 
 use cluster::client::Client;
@@ -9,7 +9,7 @@ use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium};
 use cluster::network::NetworkKind;
 use cluster::programs::Programs;
 use cluster::system::{
-    BoxFuture, Capabilities, FileEdit, NodeCommand, NodeId, NodeSpec, Obstacle, System, Unavailable, View,
+    BoxFuture, FileEdit, NodeCommand, NodeId, NodeSpec, Obstacle, StoreFacts, System, Unavailable, View,
 };
 
 /// The timeout of every wait. It only guards against a hang.
@@ -63,17 +63,9 @@ impl System for Sleeper {
         "sleeper"
     }
 
-    fn capabilities(&self) -> Capabilities {
-        Capabilities {
-            ops: &[],
-            trace: false,
-            edits: false,
-            roles: false,
-            orders: &[],
-            write_modes: false,
-            starts: false,
-            returns: false,
-        }
+    fn facts(&self) -> &StoreFacts {
+        static FACTS: LazyLock<StoreFacts> = LazyLock::new(StoreFacts::default);
+        &FACTS
     }
 
     fn probe(&self) -> Result<String, Unavailable> {
@@ -102,17 +94,10 @@ impl System for Script {
         "script"
     }
 
-    fn capabilities(&self) -> Capabilities {
-        Capabilities {
-            ops: &[],
-            trace: false,
-            edits: true,
-            roles: false,
-            orders: &[],
-            write_modes: false,
-            starts: false,
-            returns: false,
-        }
+    fn facts(&self) -> &StoreFacts {
+        static FACTS: LazyLock<StoreFacts> =
+            LazyLock::new(|| StoreFacts { has_editor: true, ..StoreFacts::default() });
+        &FACTS
     }
 
     fn probe(&self) -> Result<String, Unavailable> {

@@ -17,7 +17,6 @@ use cluster::order::{Belief, Elections, Failpoint, FailpointAction, Fsync, Membe
 use cluster::start::{StartAs, StartOutcome, Twin, TwinData};
 use cluster::system::{Direct, NodeId, ReadMode, Role, System, View, WriteMode};
 use cluster::systems::raftkv::RaftKv;
-use cluster::systems::{SystemOptions, registry};
 use cluster::view::{EntryKind, LogEntry, Vote};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
@@ -35,7 +34,6 @@ pub(crate) const SCENES: &[Scene] = &[
     Scene::inside("a_client_of_one_node_goes_nowhere_else", direct_clients),
     Scene::inside("an_armed_timer_starts_an_election", armed_timer),
     Scene::inside("raftkv_serves_every_operation_at_every_node", raftkv_operations),
-    Scene::inside("etcd_serves_every_operation", etcd_operations),
 ];
 
 const N1: NodeId = NodeId(1);
@@ -107,14 +105,6 @@ async fn settle(cluster: &Cluster, leader: NodeId) -> View {
         .await;
     }
     view
-}
-
-/// `None` if etcd is not installed.
-pub(crate) fn etcd() -> Option<Arc<dyn System>> {
-    let kind = registry().iter().find(|kind| kind.name == "etcd").unwrap();
-    let system = (kind.build)(&SystemOptions::default()).unwrap();
-    system.probe().map_err(testkit::not_tested).ok()?;
-    Some(system)
 }
 
 fn write(key: &str, value: i64) -> Op {
@@ -462,17 +452,6 @@ fn raftkv_operations(directory: &Path) {
     block_on(async {
         let Some((cluster, _exits)) = manual(directory, &[]).await else { return };
         elect(&cluster, N2).await;
-        every_operation_works(&cluster).await;
-    });
-}
-
-/// The timers of etcd cannot be stopped, but a single node never loses its leadership.
-fn etcd_operations(directory: &Path) {
-    let Some(system) = etcd() else { return };
-    block_on(async {
-        let options = ClusterOptions { system, medium: Medium::Memory, ..scripts("", 1, directory) };
-        let (cluster, _exits) = start(options).await;
-        until_it_leads(&cluster, N1).await;
         every_operation_works(&cluster).await;
     });
 }

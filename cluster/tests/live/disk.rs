@@ -16,7 +16,7 @@ use cluster::systems::raftkv::RaftKv;
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 use crate::common::{TIMEOUT, block_on, eventually, processes, scripts, start};
-use crate::control::{etcd, until_it_leads};
+use crate::control::until_it_leads;
 use crate::runner::{Scene, Stage, bundled_node};
 
 pub(crate) const SCENES: &[Scene] = &[
@@ -30,7 +30,6 @@ pub(crate) const SCENES: &[Scene] = &[
     Scene::inside("a_node_whose_sync_is_held_can_be_killed", held_and_killed).needs_fuse(),
     Scene::inside("a_node_whose_sync_is_held_can_be_paused", held_and_paused).needs_fuse(),
     Scene::inside("the_data_is_there_after_the_run", data_after_the_run).needs_fuse(),
-    Scene::inside("etcd_keeps_what_it_acknowledged", etcd_loses_nothing).needs_fuse(),
     Scene::inside("raftkv_keeps_what_it_acknowledged", raftkv_loses_nothing).needs_fuse(),
     Scene::outside("a_killed_harness_leaves_nothing", killed_harness).needs_fuse(),
     Scene::actor("busy_disks", busy_disks),
@@ -385,14 +384,6 @@ fn data_after_the_run(directory: &Path) {
         assert_eq!((saved.len(), saved[4999], saved[5000]), (100_000, 3, 0));
         assert!(at.join("ready").exists());
     });
-}
-
-fn etcd_loses_nothing(directory: &Path) {
-    if possible()
-        && let Some(system) = etcd()
-    {
-        block_on(loses_nothing(system, directory));
-    }
 }
 
 fn raftkv_loses_nothing(directory: &Path) {

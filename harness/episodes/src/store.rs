@@ -30,7 +30,7 @@ impl Store {
 
     /// Whether its client has the call of this name.
     pub(super) fn has_call(&self, call: &str) -> bool {
-        self.vocabulary.system(&self.word).is_some_and(|store| store.capabilities.ops.contains(&call))
+        self.vocabulary.system(&self.word).is_some_and(|store| store.facts.ops.contains(&call))
     }
 
     /// Reads steps of faults for a system of this store, with commas between them.

@@ -10,7 +10,6 @@ use crate::{EventKind, Nanos};
 
 /// One event. While a run goes on, `N` is the host of a node. In a recorded run it is the number of a node in the trace.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct NodeEvent<N = NodeId> {
     /// When it happened. Only a trace records that; for other sources this is when the harness saw it.
     pub at: Nanos,
@@ -30,7 +29,6 @@ pub struct Group(pub u16);
 
 /// The source of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Source {
     Trace,
     /// Two views of the node differ.
@@ -43,7 +41,6 @@ pub enum Source {
 
 /// What has happened.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Happening<N = NodeId> {
     /// The node is up. `count` is the number of starts on its data directory.
     Boot {

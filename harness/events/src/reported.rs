@@ -24,7 +24,6 @@ pub struct Report {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Reported {
     Line(LogLine),
     /// A view that differs from the one before, or confirms it for the first time.
@@ -74,7 +73,6 @@ pub struct UsedSource {
 /// A part of the logs or of the status.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum ReportSource {
     /// The standard output or error.
     Output,

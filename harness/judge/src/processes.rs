@@ -70,7 +70,7 @@ fn hint_at_supervisor(suite: &Suite, record: &RunRecord) -> Option<String> {
     let exit = record.unexpected_exits.first()?;
     let may_be_on_purpose =
         exit.has_exit_code() && exit.words.as_deref().is_none_or(|line| Alarm::of(line) <= Alarm::Fatal);
-    let has_store_file = suite.system.facts().stated_port.is_some();
+    let has_store_file = suite.system.facts().has_store_file;
     let may_lack_room = record.low_host_disk.as_ref().is_some_and(LowDisk::is_nearly_full);
     if !may_be_on_purpose || !has_store_file || may_lack_room {
         return None;

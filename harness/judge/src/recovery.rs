@@ -339,7 +339,7 @@ pub(super) fn remarks(plan: &Plan, recorded: &RecordedRun) -> Vec<String> {
                 "`repair` was not run, because it is only for an outage after {}. Its key `after` can name other causes",
                 causes.join(" or ")
             ));
-        } else if facts.stated_port.is_some() && record.restarts >= Some(suite.system.nodes.into()) {
+        } else if facts.has_store_file && record.restarts >= Some(suite.system.nodes.into()) {
             remarks.push("if an operator has to bootstrap your store after all nodes were down, name that step under `repair` in the store file".to_owned());
         }
     }

@@ -35,8 +35,7 @@ impl Trial {
             );
             Some((name.to_owned(), kind, settings))
         };
-        let capabilities = self.system.capabilities();
-        let follower = [("target", if capabilities.roles { "follower" } else { "any" })];
+        let follower = [("target", if self.facts.reports_leader { "follower" } else { "any" })];
         let known = [
             (OrderKind::Snapshot, "take-snapshot"),
             (OrderKind::Transfer, "transfer-leader"),
@@ -49,7 +48,7 @@ impl Trial {
             }
             _ => {
                 self.facts.speaker != stores::facts::Speaker::BuiltIn
-                    && capabilities.orders.contains(order)
+                    && self.facts.orders.contains(order)
                     && self.hosts().count() > 1
             }
         };

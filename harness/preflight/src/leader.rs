@@ -35,7 +35,7 @@ impl Trial {
             return None;
         }
         let members = self.system.member_list(&self.cluster.spec(nodes[0])?)?;
-        let seen = if self.system.capabilities().roles { "no node became the leader, so " } else { "" };
+        let seen = if self.facts.reports_leader { "no node became the leader, so " } else { "" };
         Some(format!(
             "\n  {seen}the nodes may not reach one another. At {}, `{{members}}` is `{}`\n  \
              to fix it: if your store expects another form, such as one with ports, change `members`",
@@ -46,7 +46,7 @@ impl Trial {
 
     /// Waits until a node says that it leads. `Err` says why `leader:` does not fit.
     pub(super) async fn leader(&self) -> Result<Option<NodeId>, String> {
-        if !self.system.capabilities().roles {
+        if !self.facts.reports_leader {
             if self.facts.speaker != Speaker::BuiltIn {
                 say("leader", "the store file has no `leader:`, so faults cannot aim at the leader");
             }

@@ -85,7 +85,7 @@ impl Trial {
             );
         }
         if self.facts.catch_up_ns.or(self.facts.converges_ns).is_none() {
-            say("replicas", if self.system.capabilities().roles { WITH_LEADER } else { WITHOUT_LEADER });
+            say("replicas", if self.facts.reports_leader { WITH_LEADER } else { WITHOUT_LEADER });
         }
         Ok(())
     }

@@ -52,7 +52,7 @@ pub(super) struct Trial {
 impl Trial {
     pub(super) fn new(cluster: Arc<Cluster>) -> Self {
         let system = Arc::clone(cluster.system());
-        let facts = system.facts();
+        let facts = system.facts().clone();
         let exercise = facts.exercise;
         let op_timeout = exercise.map_or(CALL_LIMIT, |exercise| exercise.op_timeout().max(CALL_LIMIT));
         let op_timeout = op_timeout.max(Duration::from_nanos(facts.limits.timeout_ns.unwrap_or(0)));
@@ -69,7 +69,7 @@ impl Trial {
         };
         let at_nodes = all.iter().map(alone).collect();
         let converges = facts.converges_ns.unwrap_or(0);
-        let clients = Clients::new(all, system.capabilities().ops, LAG + Duration::from_nanos(converges));
+        let clients = Clients::new(all, facts.ops, LAG + Duration::from_nanos(converges));
         let transactions = if exercise == Some(Exercise::TxnRwRegister) {
             Group::RegisterTransactions
         } else {

@@ -512,7 +512,7 @@ fn timeline(
     let is_live = guests.as_ref().is_some_and(|guests| guests.record().is_live);
     let settings = DirectorSettings::new(plan);
     let workload = workload(plan)?;
-    let facts = cluster.system().facts();
+    let facts = cluster.system().facts().clone();
     let serving = facts.serving(suite.system.nodes);
     // Clients are spread evenly, so that some are at home on every side of any partition.
     let homes: Vec<NodeId> = serving.into_iter().cycle().take(plan.callers()).collect();

@@ -40,7 +40,7 @@ struct State {
 
 impl MemberLog {
     pub(super) fn new(cluster: Arc<Cluster>, is_scenario: bool) -> Arc<Self> {
-        let store = cluster.system().facts();
+        let store = cluster.system().facts().clone();
         Arc::new(Self { cluster, store, is_scenario, state: Mutex::default() })
     }
 
@@ -280,7 +280,7 @@ impl MemberLog {
     /// obliges the old node to nothing.
     fn can_return(&self, node: NodeId) -> bool {
         let rejoin = self.store.role_of(node).and_then(|role| role.rejoin);
-        self.cluster.system().capabilities().returns && rejoin.is_none_or(|rejoin| !rejoin.is_empty)
+        self.cluster.system().facts().takes_members_back && rejoin.is_none_or(|rejoin| !rejoin.is_empty)
     }
 
     fn removed_by(&self, order: &Order) -> Vec<NodeId> {

@@ -47,7 +47,7 @@ pub struct Reporter {
 impl Reporter {
     /// Follows the logs of all hosts, from their beginning.
     pub fn new(cluster: Arc<Cluster>) -> Result<Self, String> {
-        let facts = cluster.system().facts();
+        let facts = cluster.system().facts().clone();
         let nothing = LogRules::default();
         let mut of_roles = BTreeMap::new();
         let mut readers = BTreeMap::new();

@@ -222,7 +222,7 @@ impl Timeline {
     /// The record of a run that has ended like this.
     pub(super) fn run_record(&self, end: EndRecord) -> RunRecord {
         let state = &self.state;
-        let has_roles = self.cluster.system().capabilities().roles;
+        let has_roles = self.cluster.system().facts().reports_leader;
         let moments = self.moments.iter().flatten();
         let no_leader =
             if state.leaders.seen.is_empty() { self.cluster.system().why_no_leader() } else { None };

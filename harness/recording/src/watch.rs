@@ -57,7 +57,7 @@ impl NodeWatch {
         clock: &RunClock,
         asked_for: Option<EventKinds>,
     ) -> Result<Self> {
-        let facts = cluster.system().facts();
+        let facts = cluster.system().facts().clone();
         let kinds = asked_for.unwrap_or_default();
         let details = if kinds == EventKinds::NONE { Details::Dropped } else { Details::Kept };
         let (mut reports, mut sources_file) = (None, None);

@@ -27,6 +27,7 @@ impl Recorded {
         let bundled = self.dir.file(BUNDLED);
         let withheld = Withheld::read(&self.dir);
         let system = &mut self.plan.suite.system;
+        system.add_missing_store_file().map_err(Failure::usage)?;
         let mut notes = Vec::new();
         if given.is_none() {
             notes.extend(find_folder(system, &bundled, &withheld)?);

@@ -50,7 +50,6 @@ const OF_NODES: [&str; 8] = ["name", "number", "index", "address", "port", "data
 
 /// A store file that can be run.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct StoreFile {
     pub description: Description,
     /// What probably does not mean what its author meant.

@@ -340,7 +340,7 @@ fn calls(
         |node: &YamlNode| matches!(&node.value, YamlValue::Scalar(word) if word.text == "register");
     let was_register = entries.iter().any(|entry| entry.key == "kind" && is_register(&entry.value));
     let wanted = match (kind, store.facts.exercise) {
-        (Some("lock"), _) if !store.capabilities.ops.contains(&"fenced-write") => PLAIN_LOCK.to_owned(),
+        (Some("lock"), _) if !store.facts.ops.contains(&"fenced-write") => PLAIN_LOCK.to_owned(),
         (Some(kind), _) => format!("kind: {kind}"),
         (None, Some(exercise)) => format!("{}, rate: {}", exercise.workload(), exercise.rate()),
         (None, None) => match substitute(entries, store, vocabulary) {
@@ -356,7 +356,7 @@ fn calls(
     });
     entries.extend(new);
     notes.push(match wanted.as_str() {
-        WITHOUT_CAS if !store.capabilities.ops.contains(&"cas") && was_register => {
+        WITHOUT_CAS if !store.facts.ops.contains(&"cas") && was_register => {
             "no compare-and-set is tested, because the store file has no `cas`".to_owned()
         }
         WITHOUT_CAS if kind.is_none() => format!(
@@ -369,7 +369,7 @@ fn calls(
 
 /// The entries of a workload that the store can perform. `None` if it can perform the given one, or none at all.
 fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) -> Option<String> {
-    let has = |function: &&str| store.capabilities.ops.contains(function);
+    let has = |function: &&str| store.facts.ops.contains(function);
     let fits = |workload: &WorkloadEntry| {
         (workload.functions)(&settings::defaults(workload.entry.settings)).iter().all(has)
     };
@@ -426,7 +426,7 @@ fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabular
     let YamlValue::Map(entries) = &mut faults.value.value else { return };
     let Some(mix) = entries.iter_mut().find(|entry| entry.key == "mix") else { return };
     let YamlValue::List(items) = &mut mix.value.value else { return };
-    if !store.capabilities.roles {
+    if !store.facts.reports_leader {
         notes.push(format!("{} does not report its leader: faults target any node", store.entry.name));
         items.iter_mut().for_each(target_any);
     }

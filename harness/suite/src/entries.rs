@@ -14,7 +14,7 @@ use script::expr::Function;
 use stores::described::{Description, Keeps};
 use stores::registry::SystemBuilder;
 pub use stores::rules::{RuleBook, RuleEntry};
-use stores::system::{Capabilities, StoreFacts};
+use stores::system::StoreFacts;
 use workloads::Workload;
 
 /// All that a suite can name.
@@ -49,7 +49,6 @@ pub type BuildFault = fn(&Params, usize) -> Result<Box<dyn Fault>, String>;
 #[derive(Clone)]
 pub struct SystemEntry {
     pub entry: RegistryEntry,
-    pub capabilities: Capabilities,
     pub facts: StoreFacts,
     /// The failpoints of its nodes; empty where they have none.
     pub failpoints: &'static [&'static str],
@@ -206,7 +205,7 @@ impl SystemEntry {
     /// Why a fault with these settings cannot be done to this store.
     pub(super) fn lacks(&self, fault: &FaultEntry, settings: &Params) -> Vec<String> {
         let needs = (fault.needs)(settings);
-        let mut lacks = needs.missing(&self.capabilities);
+        let mut lacks = needs.missing(&self.facts);
         if !lacks.is_empty() {
             return lacks;
         }

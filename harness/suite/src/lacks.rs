@@ -67,13 +67,13 @@ pub(crate) fn of_fault(
 ) -> Vec<StoreLack> {
     let needs = (fault.needs)(settings);
     let mut lacks = Vec::new();
-    if needs.roles && !store.capabilities.roles {
+    if needs.roles && !store.facts.reports_leader {
         lacks.push(key("leader"));
     }
-    if let Some(order) = needs.order.filter(|order| !store.capabilities.orders.contains(order)) {
+    if let Some(order) = needs.order.filter(|order| !store.facts.orders.contains(order)) {
         lacks.extend(of_order(order));
     }
-    if needs.returns && !store.capabilities.returns {
+    if needs.returns && !store.facts.takes_members_back {
         lacks.extend(of_order(OrderKind::Members));
     }
     if let Some(kind) = nemesis::files_needed(fault.entry.name, settings) {

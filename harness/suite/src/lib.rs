@@ -11,6 +11,7 @@ mod bundled;
 mod claim;
 mod decode;
 mod entries;
+mod etcd;
 mod fit;
 mod lacks;
 mod language;

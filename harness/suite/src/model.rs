@@ -26,6 +26,7 @@ pub use yaml::scalars::BoundComparison;
 use super::audit::AuditUse;
 use super::claim::Claim;
 use super::diagnostics::Problems;
+use super::etcd;
 use super::programs::ProgramUse;
 use super::question::Question;
 use super::writes::WritesStep;
@@ -412,16 +413,22 @@ impl SystemUse {
 
     /// The facts about the store. One that this release does not know has the usual ones.
     pub fn facts(&self) -> StoreFacts {
+        if etcd::is_of_older_release(self) {
+            return etcd::facts_of_older_releases();
+        }
         let description = self.described.as_deref().cloned();
         // Only the promises of a store file depend on the settings.
         let follows_setting = description.as_ref().is_some_and(Description::facts_follow_settings);
         let options = if follows_setting { self.options() } else { SystemOptions::default() };
         let built = stores::build(super::built_in_systems(), &self.system, description, &options);
-        built.map(|system| system.facts()).unwrap_or_default()
+        built.map(|system| system.facts().clone()).unwrap_or_default()
     }
 
     /// The settings that the store has beside its rules.
     pub fn known_settings(&self) -> &'static [Setting] {
+        if etcd::is_of_older_release(self) {
+            return etcd::KEYS;
+        }
         super::built_in_systems()
             .iter()
             .find(|kind| kind.name == self.system)

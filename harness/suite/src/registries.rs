@@ -20,12 +20,12 @@ use super::entries::{
     CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry, RegistryEntry, SystemEntry, Unit,
     Vocabulary, WorkloadEntry, WorseDirection,
 };
-use super::shipped;
+use super::{etcd, shipped};
 
 /// All the words that a suite can use.
 pub fn vocabulary() -> Vocabulary {
     static SHIPPED: LazyLock<Vec<SystemEntry>> =
-        LazyLock::new(|| shipped::descriptions().filter_map(described).collect());
+        LazyLock::new(|| shipped::descriptions().filter_map(described).map(etcd::with_keys).collect());
     let mut vocabulary = vocabulary_of(bundled::built_in_systems());
     vocabulary.systems.extend_from_slice(&SHIPPED);
     vocabulary
@@ -45,7 +45,6 @@ pub(super) fn vocabulary_of(systems: &[SystemKind]) -> Vocabulary {
 /// A system as it is with its defaults; one that does not even build from those can be in no suite.
 fn system(kind: &SystemKind) -> Option<SystemEntry> {
     let built = (kind.build)(&SystemOptions::default()).ok()?;
-    let capabilities = built.capabilities();
     let entry = RegistryEntry {
         name: kind.name,
         summary: kind.summary,
@@ -56,8 +55,7 @@ fn system(kind: &SystemKind) -> Option<SystemEntry> {
         |function: &Function| function.reads_view().iter().all(|field| kind.tells.contains(field));
     Some(SystemEntry {
         entry,
-        capabilities,
-        facts: built.facts(),
+        facts: built.facts().clone(),
         failpoints: kind.failpoints,
         tells: Function::ALL.iter().copied().filter(is_reported).collect(),
         rules: kind.rules.cloned(),

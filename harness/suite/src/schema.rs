@@ -275,7 +275,12 @@ fn system(system: &SystemEntry) -> Value {
 
 /// A store that a file of the user describes. Its settings are not known here.
 fn of_file(vocabulary: &Vocabulary) -> Option<Value> {
-    let mut schema = system(vocabulary.systems.iter().find(|system| system.description.is_some())?);
+    let mut schema = system(
+        vocabulary
+            .systems
+            .iter()
+            .find(|system| system.description.is_some() && system.entry.settings.is_empty())?,
+    );
     schema["description"] = "A store that a file describes.".into();
     schema["properties"]["use"] =
         json!({ "description": "The path of the store file.", "type": "string", "pattern": r"/|\.ya?ml$" });

@@ -87,7 +87,12 @@ pub(crate) const KIND: FaultKind = FaultKind {
         silences_target: None,
         acts_on_links: false,
         is_drawn_by_hunts: false,
-        overrides: Overrides { phrase: Some(phrase), unsupported: Some(unsupported), edits_files: true, ..Overrides::NONE },
+        overrides: Overrides {
+            phrase: Some(phrase),
+            unsupported: Some(unsupported),
+            edits_files: true,
+            ..Overrides::NONE
+        },
     },
 };
 

@@ -56,7 +56,11 @@ pub(crate) const KIND: FaultKind = FaultKind {
         silences_target: None,
         acts_on_links: false,
         is_drawn_by_hunts: true,
-        overrides: Overrides { phrase: Some(phrase), refuses_writes: Some(|params| disk_fault(params).is_ok_and(|fault| fault.refuses_writes())), ..Overrides::NONE },
+        overrides: Overrides {
+            phrase: Some(phrase),
+            refuses_writes: Some(|params| disk_fault(params).is_ok_and(|fault| fault.refuses_writes())),
+            ..Overrides::NONE
+        },
     },
 };
 

@@ -43,7 +43,11 @@ pub(crate) const KIND: FaultKind = FaultKind {
         silences_target: None,
         acts_on_links: false,
         is_drawn_by_hunts: true,
-        overrides: Overrides { phrase: Some(|_| "a full or read-only disk".to_owned()), refuses_writes: Some(|_| true), ..Overrides::NONE },
+        overrides: Overrides {
+            phrase: Some(|_| "a full or read-only disk".to_owned()),
+            refuses_writes: Some(|_| true),
+            ..Overrides::NONE
+        },
     },
 };
 

@@ -16,7 +16,7 @@ use cluster::programs::Programs;
 use cluster::sandbox::{self, Entered};
 use report::terminal;
 use serde::{Deserialize, Serialize};
-use stores::registry::{BUNDLED, SystemOptions, registry};
+use stores::registry::{BUNDLED, SystemOptions};
 use stores::system::NodeId;
 use util::exit::{Exit, Failure};
 use util::stdout;
@@ -74,11 +74,9 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     };
     diagnoses.push(Diagnosis::new(HERE, false, fsync(Path::new("."))));
     diagnoses.push(Diagnosis::new("open files", true, open_files()));
-    for kind in registry() {
-        let _busy = terminal::busy(&format!("looking for {}", kind.name));
-        let built = (kind.build)(&SystemOptions::default());
-        let probe = built.and_then(|system| system.probe().map_err(|error| error.to_string()));
-        diagnoses.push(Diagnosis::new(&format!("{STORE}{}", kind.name), kind.name == BUNDLED.name, probe));
+    for store in [BUNDLED.name, "etcd"] {
+        let _busy = terminal::busy(&format!("looking for {store}"));
+        diagnoses.push(Diagnosis::new(&format!("{STORE}{store}"), store == BUNDLED.name, version_of(store)));
     }
     match (args.rows.is_json(), args.all_checks) {
         (true, _) => stdout::print(&lines(&diagnoses)),
@@ -87,6 +85,14 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     let missing = diagnoses.iter().any(|diagnosis| diagnosis.needed && !diagnosis.works);
     Ok(if missing { Exit::Unavailable } else { Exit::AsExpected })
+}
+
+/// The version of a built-in store on this host, or what the host lacks for it.
+fn version_of(store: &str) -> Result<String, String> {
+    let text = format!("version: 1\nname: doctor\nsystem: {{ use: {store} }}\nsteps: [kill: n1]\n");
+    let suite =
+        suite::read(store, text.as_bytes(), &[], &suite::vocabulary()).map_err(|why| why.to_string())?;
+    interrupt::runner().probe(&suite, store).map_err(|failure| failure.to_string())
 }
 
 fn lines(diagnoses: &[Diagnosis]) -> String {

@@ -1,4 +1,4 @@
-//! The capabilities and facts of a description.
+//! The facts of a description.
 
 use std::time::Duration;
 
@@ -6,12 +6,11 @@ use vocabulary::event::{EventKind, EventKinds};
 
 use super::{Description, KnownAction, StatusField, Transport};
 use crate::action::{ActionFacts, Rejoin};
-use crate::facts::{Addressing, LeaderQuestion, Speaker, StoreFacts};
+use crate::facts::{Addressing, LeaderQuestion, Speaker, StoreFacts, ToldEvents};
 use crate::intern::Lists;
 use crate::order::OrderKind;
 use crate::roles::{FromCommands, JudgedStatus, RoleFacts};
 use crate::search::SearchProfile;
-use crate::system::Capabilities;
 use crate::view::ViewField;
 
 impl Description {
@@ -90,19 +89,19 @@ impl Description {
         fields
     }
 
-    pub(super) fn capabilities(&self) -> Capabilities {
-        static ORDERS: Lists<OrderKind> = Lists::new();
-        let orders: Vec<OrderKind> = self.parts().flat_map(Description::orders).collect();
-        Capabilities {
-            ops: crate::intern::texts(self.client.calls.iter().map(|call| call.op.as_str())),
-            trace: !self.trace.is_empty(),
-            edits: false,
-            roles: self.front().leader.is_some(),
-            orders: ORDERS.keep(orders),
-            write_modes: false,
-            starts: !self.settings.is_empty(),
-            returns: self.parts().any(|part| part.rejoin().is_some()),
-        }
+    fn events(&self) -> ToldEvents {
+        let traced = Vec::from_iter(self.trace.iter().filter_map(|name| EventKind::named(name)));
+        ToldEvents::new(EventKinds::of(&traced), self.front().leader.is_some())
+    }
+
+    fn all_role_facts(&self) -> Vec<RoleFacts> {
+        let named = self.roles.iter().map(|role| RoleFacts {
+            name: role.name.clone(),
+            nodes: role.nodes,
+            is_backstage: role.is_backstage,
+            ..role.description.role_facts()
+        });
+        named.chain(self.roles.is_empty().then(|| self.role_facts())).collect()
     }
 
     fn role_facts(&self) -> RoleFacts {
@@ -141,9 +140,17 @@ impl Description {
         }
     }
 
-    pub(super) fn facts(&self, capabilities: &Capabilities) -> StoreFacts {
+    pub(super) fn facts(&self) -> StoreFacts {
+        static ORDERS: Lists<OrderKind> = Lists::new();
         let stated = |ns: u64| Some(ns).filter(|ns| *ns > 0);
-        let mut facts = StoreFacts {
+        let facts = StoreFacts {
+            has_store_file: true,
+            ops: crate::intern::texts(self.client.calls.iter().map(|call| call.op.as_str())),
+            events: self.events(),
+            reports_leader: self.front().leader.is_some(),
+            orders: ORDERS.keep(self.parts().flat_map(Description::orders).collect()),
+            has_start_options: !self.settings.is_empty(),
+            takes_members_back: self.parts().any(|part| part.rejoin().is_some()),
             speaker: match self.maelstrom {
                 Some(_) => Speaker::BuiltIn,
                 None if self.client.program.is_empty() => Speaker::Requests,
@@ -201,20 +208,9 @@ impl Description {
                 !part.first_start.is_empty()
                     || part.services.iter().any(|service| !service.first_start.is_empty())
             }),
-            ..capabilities.facts()
+            ..StoreFacts::default()
         };
-        facts.events.traced =
-            EventKinds::of(&self.trace.iter().filter_map(|name| EventKind::named(name)).collect::<Vec<_>>());
-        let named = self.roles.iter().map(|role| RoleFacts {
-            name: role.name.clone(),
-            nodes: role.nodes,
-            is_backstage: role.is_backstage,
-            ..role.description.role_facts()
-        });
-        facts.with_roles(
-            named.chain(self.roles.is_empty().then(|| self.role_facts())).collect(),
-            &self.tells(),
-        )
+        facts.with_roles(self.all_role_facts(), &self.tells())
     }
 }
 

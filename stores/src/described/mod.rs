@@ -32,6 +32,8 @@ mod answers;
 mod calls;
 mod commands;
 mod deployment;
+#[cfg(test)]
+mod etcd_client_tests;
 mod exchange;
 mod facts;
 mod fill;

@@ -33,8 +33,8 @@ use crate::isolation::SqlFacts;
 use crate::node_directory::DataLocation;
 use crate::order::Order;
 use crate::system::{
-    AfterRemoval, Capabilities, Direct, HostCommand, NodeCommand, NodeSpec, Obstacle, Purpose, ReadMode,
-    System, Unavailable, View, WriteMode,
+    AfterRemoval, Direct, HostCommand, NodeCommand, NodeSpec, Obstacle, Purpose, ReadMode, System,
+    Unavailable, View, WriteMode,
 };
 use crate::view::Membership;
 
@@ -46,7 +46,7 @@ pub struct Described {
     pub(super) description: Arc<Description>,
     /// The settings that the suite has chosen, by name.
     settings: PlaceholderValues,
-    capabilities: Capabilities,
+    facts: OnceLock<StoreFacts>,
     pub(super) watcher: Watcher,
     pub(super) maelstrom: Option<Arc<Maelstrom>>,
     pub(super) tls: Arc<Tls>,
@@ -73,7 +73,6 @@ impl Described {
             settings.insert(name.clone(), value.clone());
         }
         settings.values_mut().for_each(|value| *value = environment::expand(value).into_owned());
-        let capabilities = description.capabilities();
         let tls = Arc::<Tls>::default();
         let maelstrom =
             description.maelstrom.map(|exercise| Arc::new(Maelstrom::new(exercise, description.first_node)));
@@ -87,7 +86,7 @@ impl Described {
         Ok(Self {
             description: Arc::new(description),
             settings,
-            capabilities,
+            facts: OnceLock::new(),
             watcher: Watcher::new(Arc::clone(&tls), database.as_ref()),
             maelstrom,
             tls,
@@ -95,6 +94,25 @@ impl Described {
             transaction_options: OnceLock::new(),
             starts: AtomicU64::new(0),
         })
+    }
+
+    fn facts_under_settings(&self) -> StoreFacts {
+        let filled =
+            |text: &Option<String>| text.as_ref().map(|text| fill(text, &self.settings, Escaping::Plain));
+        StoreFacts {
+            consistency: filled(&self.description.consistency)
+                .and_then(|word| Consistency::named(&word))
+                .unwrap_or_default(),
+            isolation: filled(&self.description.isolation),
+            sql: self.sql_facts(),
+            writable: self.writable_paths(),
+            images: self
+                .description
+                .parts()
+                .filter_map(|part| Some(part.image.as_ref()?.unpacked.clone()))
+                .collect(),
+            ..self.description.facts()
+        }
     }
 
     /// `None` if a client program makes the calls, and SQL serves only the probes and actions.
@@ -178,7 +196,7 @@ impl Described {
         };
         if list.role.is_empty()
             && self.joins(node)
-            && (self.capabilities.returns || self.watcher.roster().changed.contains_key(own))
+            && (self.facts().takes_members_back || self.watcher.roster().changed.contains_key(own))
         {
             let present =
                 self.watcher.roster().changed.get(own).map(|now| [&now.voters[..], &now.learners].concat());
@@ -295,27 +313,8 @@ impl System for Described {
         intern::text(&self.description.name)
     }
 
-    fn capabilities(&self) -> Capabilities {
-        self.capabilities
-    }
-
-    fn facts(&self) -> StoreFacts {
-        let filled =
-            |text: &Option<String>| text.as_ref().map(|text| fill(text, &self.settings, Escaping::Plain));
-        StoreFacts {
-            consistency: filled(&self.description.consistency)
-                .and_then(|word| Consistency::named(&word))
-                .unwrap_or_default(),
-            isolation: filled(&self.description.isolation),
-            sql: self.sql_facts(),
-            writable: self.writable_paths(),
-            images: self
-                .description
-                .parts()
-                .filter_map(|part| Some(part.image.as_ref()?.unpacked.clone()))
-                .collect(),
-            ..self.description.facts(&self.capabilities)
-        }
+    fn facts(&self) -> &StoreFacts {
+        self.facts.get_or_init(|| self.facts_under_settings())
     }
 
     fn member_list(&self, node: &NodeSpec) -> Option<String> {
@@ -401,7 +400,12 @@ impl System for Described {
 
     fn connect_to(&self, node: &NodeSpec, direct: Direct) -> Result<Arc<dyn Client>, ControlError> {
         let is_local = direct.read_mode == ReadMode::Local && self.description.has(LOCAL_READ);
-        if (direct.read_mode != ReadMode::ByRules && !is_local) || direct.write_mode != WriteMode::Plain {
+        // The read index is the usual way to a linearizable read, so it stands for the ordinary read of such a store.
+        let is_linearizable =
+            self.facts().consistency == Consistency::Linearizable && self.facts().converges_ns.is_none();
+        let is_ordinary = direct.read_mode == ReadMode::ByRules
+            || (direct.read_mode == ReadMode::ReadIndex && is_linearizable);
+        if !(is_ordinary || is_local) || direct.write_mode != WriteMode::Plain {
             let why = format!("a step cannot choose how {} reads or writes", self.description.name);
             return Err(ControlError::Unsupported(why));
         }

@@ -5,19 +5,21 @@ use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use vocabulary::event::EventKinds;
+
 use super::PRESET;
 use crate::client::Client;
 use crate::error::ControlError;
+use crate::facts::{StoreFacts, ToldEvents};
 use crate::order::{Order, OrderKind};
 use crate::registry::SystemOptions;
 use crate::system::{
-    BoxFuture, Capabilities, Direct, FileEdit, NodeCommand, NodeId, NodeSpec, ReadMode, System, Unavailable,
-    View,
+    BoxFuture, Direct, FileEdit, NodeCommand, NodeId, NodeSpec, ReadMode, System, Unavailable, View,
 };
 
 struct Design {
     name: &'static str,
-    capabilities: Capabilities,
+    facts: StoreFacts,
     rules: Vec<(String, String)>,
     raftkv: Arc<dyn System>,
 }
@@ -31,17 +33,16 @@ pub fn build(
 ) -> Result<Arc<dyn System>, String> {
     let orders: &[_] =
         if has_leader { &[OrderKind::Messages, OrderKind::Campaign] } else { &[OrderKind::Messages] };
-    let capabilities = Capabilities {
+    let facts = StoreFacts {
         ops,
-        trace: false,
-        edits: false,
-        roles: has_leader,
+        has_registers: true,
+        events: ToldEvents::new(EventKinds::NONE, has_leader),
+        reports_leader: has_leader,
+        has_start_options: true,
         orders,
-        write_modes: false,
-        starts: true,
-        returns: false,
+        ..StoreFacts::default()
     };
-    Ok(Arc::new(Design { name, capabilities, rules: options.rules.clone(), raftkv: super::build(options)? }))
+    Ok(Arc::new(Design { name, facts, rules: options.rules.clone(), raftkv: super::build(options)? }))
 }
 
 impl System for Design {
@@ -53,8 +54,8 @@ impl System for Design {
         true
     }
 
-    fn capabilities(&self) -> Capabilities {
-        self.capabilities
+    fn facts(&self) -> &StoreFacts {
+        &self.facts
     }
 
     fn probe(&self) -> Result<String, Unavailable> {

@@ -16,19 +16,21 @@ mod view;
 use std::ffi::OsString;
 use std::net::IpAddr;
 use std::path::PathBuf;
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
 
 use reqwest::Method;
+use vocabulary::event::EventKinds;
 use vocabulary::params::{Param, Setting, SettingType};
 
 use crate::client::Client;
 use crate::error::ControlError;
+use crate::facts::ToldEvents;
 use crate::ids::CONTROL;
 use crate::order::Order;
 use crate::system::{
-    Bootstrap, BoxFuture, Capabilities, Direct, FileEdit, JoinMode, NodeCommand, NodeId, NodeSpec, ReadMode,
-    StoreFacts, System, Unavailable, View,
+    Bootstrap, BoxFuture, Direct, FileEdit, JoinMode, NodeCommand, NodeId, NodeSpec, ReadMode, StoreFacts,
+    System, Unavailable, View,
 };
 use crate::view::ViewField;
 
@@ -124,8 +126,8 @@ impl System for RaftKv {
         true
     }
 
-    fn capabilities(&self) -> Capabilities {
-        Capabilities {
+    fn facts(&self) -> &StoreFacts {
+        static FACTS: LazyLock<StoreFacts> = LazyLock::new(|| StoreFacts {
             ops: &[
                 "read",
                 "write",
@@ -139,24 +141,21 @@ impl System for RaftKv {
                 "fenced-write",
                 "increment",
             ],
-            trace: true,
-            edits: true,
-            roles: true,
-            orders: orders::ORDERS,
-            write_modes: true,
-            starts: true,
-            returns: true,
-        }
-    }
-
-    fn facts(&self) -> StoreFacts {
-        StoreFacts {
+            has_registers: true,
+            has_write_modes: true,
             followers_redirect: true,
-            search: search::PROFILE,
+            events: ToldEvents::new(EventKinds::TRACED, true),
+            reports_leader: true,
             has_first_command: true,
+            has_start_options: true,
+            orders: orders::ORDERS,
+            takes_members_back: true,
             storage: edits::storage(),
-            ..self.capabilities().facts()
-        }
+            has_editor: true,
+            search: search::PROFILE,
+            ..StoreFacts::default()
+        });
+        &FACTS
     }
 
     fn probe(&self) -> Result<String, Unavailable> {

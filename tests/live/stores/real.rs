@@ -27,6 +27,41 @@ fn etcd_takes_all_actions_and_watches_over_tls() {
 }
 
 #[test]
+fn the_store_etcd_serves_every_function_and_keeps_its_writes_through_a_power_failure() {
+    let subject = "the functions of etcd";
+    if lacks_program("etcd", subject) || lacks_fuse(subject) {
+        return;
+    }
+    // A single node never loses its leadership.
+    let suite = "version: 1
+name: functions
+system: { use: etcd, nodes: 1, heartbeat-interval: 20ms, election-timeout: 100ms }
+within: 60s
+op-timeout: 30s
+steps:
+  - wait: leader
+  - get: { key: r, sees: none, as: absent }
+  - cas: { key: r, from: reply(absent), to: 1, expect: ok }
+  - cas: { key: r, from: 1, to: 2, expect: ok }
+  - put: { key: gone, value: 3, expect: ok }
+  - delete: { key: gone, expect: ok }
+  - append: { key: l, value: 1, expect: ok }
+  - append: { key: l, value: 2, expect: ok }
+  - add: { key: s, value: 5, expect: ok }
+  - add: { key: s, value: 6, expect: ok }
+  - power-loss: n1
+  - start: n1
+  - wait: role(n1) = leader
+  - get: { at: n1, key: r, mode: read-index, sees: 2 }
+  - get: { at: n1, key: r, mode: local, sees: 2 }
+  - get: { key: gone, sees: none }
+  - get: { key: l, sees: [1, 2] }
+  - members: { key: s, sees: [5, 6] }
+";
+    Place::new().run(suite, &[]).exits(0);
+}
+
+#[test]
 fn redis_speaks_tls_and_pages_and_its_log_is_recognised() {
     if lacks_program("redis-server", "TLS and pages with Redis") {
         return;

@@ -203,7 +203,7 @@ impl Player {
     /// Learns the role of each node, and whether the store reports its leader.
     pub fn set_store(&mut self, store: &dyn System) {
         let facts = store.facts();
-        self.scene.is_leaderless = !store.capabilities().roles;
+        self.scene.is_leaderless = !facts.reports_leader;
         for (node, seen) in &mut self.scene.nodes {
             seen.group.role = facts.role_of(*node).map(|role| role.name.clone()).unwrap_or_default();
             seen.group.is_internal = !facts.serves(*node);

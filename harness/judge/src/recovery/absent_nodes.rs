@@ -56,7 +56,7 @@ pub(super) fn verdict(suite: &Suite, record: &RunRecord, absent: &[&SilentNode],
 /// The sentence on the key with which a store file can say that these nodes are right.
 fn hint(facts: &StoreFacts, record: &RunRecord, absent: &[&SilentNode]) -> &'static str {
     let has_list = record.roster.as_ref().is_some_and(Roster::has_list);
-    if facts.stated_port.is_none() {
+    if !facts.has_store_file {
         ""
     } else if absent.iter().any(|silent| matches!(silent.absence, Some(Absence::NotInMajority { .. }))) {
         ". If the node is not meant to count for a majority, mark it with `learner` under `membership`"

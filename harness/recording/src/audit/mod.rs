@@ -75,7 +75,7 @@ impl Auditor {
             clock: *clock,
             suite: plan.suite.clone(),
             settings,
-            facts,
+            facts: facts.clone(),
             keys: Mutex::new(Keys::new(record)),
             pause: Default::default(),
             prober: prober.with_timeout_min(OP_TIMEOUT_MIN),
@@ -133,7 +133,7 @@ impl Auditor {
         if self.facts.consistency == Consistency::ReadAfterWrite {
             return Some(0);
         }
-        if self.cluster.system().capabilities().roles {
+        if self.facts.reports_leader {
             return None;
         }
         let first = spans.first()?;
@@ -146,7 +146,7 @@ impl Auditor {
     }
 
     fn can_call(&self, function: &str) -> bool {
-        self.cluster.system().capabilities().ops.contains(&function)
+        self.facts.ops.contains(&function)
     }
 
     fn serving(&self) -> Vec<NodeId> {

@@ -126,7 +126,7 @@ impl<'a> Tour<'a> {
             self.read_through(first).await;
             return Rest::Nothing(Gap::Sharded);
         }
-        let reports_leader = auditor.cluster.system().capabilities().roles;
+        let reports_leader = auditor.cluster.system().facts().reports_leader;
         if self.read_locally().await {
             return if reports_leader { Rest::LaggingReplicasLead } else { Rest::Nothing(Gap::NoAnswer) };
         }
@@ -315,7 +315,7 @@ impl<'a> Tour<'a> {
 
     async fn make_leader(&self, node: NodeId) -> bool {
         let Auditor { cluster, clock, settings, .. } = &**self.auditor;
-        let orders = cluster.system().capabilities().orders;
+        let orders = cluster.system().facts().orders;
         let can_transfer = orders.contains(&OrderKind::Transfer);
         if !can_transfer && !orders.contains(&OrderKind::Campaign) {
             return false;

@@ -26,7 +26,7 @@ pub(super) struct Comparison<'a> {
 impl<'a> Comparison<'a> {
     /// Compares nothing in a store without a leader, because a write that has missed its quorum may stay at a minority there.
     pub(super) fn new(auditor: &'a Auditor) -> Self {
-        let has_one_log = auditor.cluster.system().capabilities().roles
+        let has_one_log = auditor.cluster.system().facts().reports_leader
             && auditor.facts.converges_ns.is_none()
             && auditor.facts.consistency == Consistency::Linearizable;
         let keys = auditor.keys();

@@ -346,7 +346,7 @@ impl StepExecutor {
             (OrderKind::Failpoint, Order::ReleaseFailpoint { point: None }),
             (OrderKind::Fsync, Order::Fsync(Fsync::Release)),
         ];
-        let knows = |kind: &OrderKind| self.cluster.system().capabilities().orders.contains(kind);
+        let knows = |kind: &OrderKind| self.cluster.system().facts().orders.contains(kind);
         for (_, order) in resets.into_iter().filter(|(kind, _)| knows(kind)) {
             self.order_all(&nodes, &order).await;
         }

@@ -84,7 +84,7 @@ impl Guests {
         let Some(socket) = args.socket.clone() else { return Ok(None) };
         let listener =
             socket::bind(&socket).map_err(|error| failed(format!("{}: {error}", socket.display())))?;
-        // The bundled stores and etcd serve their clients at their lowest port.
+        // The bundled stores serve their clients at their lowest port.
         let lowest = || cluster.listens(NodeId(1)).iter().map(std::net::SocketAddr::port).min();
         let command = args.command.clone().map(|text| CommandRecord { text, ended: None });
         let mut guests = Self {

@@ -41,7 +41,7 @@ struct Split {
 impl PostRunProbes<'_> {
     /// Tests the replicas that lag according to the audit, and the restarted nodes whose progress nothing else has shown.
     pub(crate) async fn examine_majority(&mut self, replicas: &ReplicaProgress, record: &mut RunRecord) {
-        let facts = self.cluster.system().facts();
+        let facts = self.cluster.system().facts().clone();
         let has_majority = facts.converges_ns.is_none() && facts.roles.iter().all(|role| !role.has_shards);
         if !has_majority || !self.demands_full_recovery() {
             return;

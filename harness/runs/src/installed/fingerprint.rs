@@ -206,7 +206,7 @@ impl Known {
 
 /// Whether the nodes are raftcheck itself.
 fn is_bundled(system: &SystemUse) -> bool {
-    system.described.is_none() && system.system != stores::etcd::KIND.name
+    system.described.is_none()
 }
 
 /// The files of any kind that the store file names and the nodes have read, such as a configuration outside its folder.

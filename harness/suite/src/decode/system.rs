@@ -11,9 +11,9 @@ use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan, SourceText};
 use crate::entries::{RuleBook, SystemEntry, Vocabulary};
 use crate::fields::{Fields, scalar};
 use crate::model::{DataPlace, RuleUse, SystemUse};
-use crate::scalars;
 use crate::settings::{self, Scope, malformed};
 use crate::tree::{YamlNode, YamlValue};
+use crate::{etcd, scalars};
 
 pub(crate) use storefile::NODES_MAX;
 
@@ -91,7 +91,7 @@ pub(super) fn read<'v>(
     let name = known.entry.name.to_owned();
     let settings = read.params.clone();
     let described = known.description.cloned().map(Box::new);
-    let value = SystemUse {
+    let mut value = SystemUse {
         system: name,
         nodes,
         spares,
@@ -105,7 +105,7 @@ pub(super) fn read<'v>(
         programs,
         program,
     };
-    match (known.build)(&value.options()) {
+    match etcd::move_keys_to_rules(&mut value).and_then(|()| (known.build)(&value.options())) {
         Ok(_) => system.value = Some(value),
         Err(why) => out.push(misfit(&why, &read, &entry.key_place)),
     }

@@ -196,7 +196,7 @@ fn functions(
     out: &mut Diagnostics,
 ) {
     let Some(system) = system.entry else { return };
-    let ops = system.capabilities.ops;
+    let ops = system.facts.ops;
     let called = (workload.functions)(&read.params);
     let missing: Vec<&str> = called.into_iter().filter(|function| !ops.contains(function)).collect();
     if missing.is_empty() {

@@ -24,7 +24,7 @@ pub(super) fn read(
     let read = settings::read(kind.settings, &mut fields, &system.scope(), out);
     fields.finish(out);
     let step = WritesStep::new(kind, &read?.params)?;
-    let lacks = |call: &str| system.entry.is_some_and(|store| !store.capabilities.ops.contains(&call));
+    let lacks = |call: &str| system.entry.is_some_and(|store| !store.facts.ops.contains(&call));
     let (message, help) = match step {
         WritesStep::Fill { within_ns: 0, .. } | WritesStep::PauseWrites { for_ns: 0, .. } => {
             ("nothing would happen in a time of 0", "write a duration such as `2s`")

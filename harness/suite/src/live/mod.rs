@@ -68,7 +68,7 @@ impl Opening<'_> {
             let checks: Vec<String> = self.checks.iter().map(|check| write::word(check)).collect();
             let _ = writeln!(text, "checks: [{}]", checks.join(", "));
         }
-        text.push_str(match store.is_some_and(|store| store.capabilities.roles) {
+        text.push_str(match store.is_some_and(|store| store.facts.reports_leader) {
             true => "steps:\n  - { wait: leader, else: [] }\n",
             false => "steps:\n  - assert: running(n1)\n",
         });

@@ -69,12 +69,12 @@ impl StoreCalls<'_> {
     }
 
     fn has_verb(&self, verb: &str) -> bool {
-        let capabilities = &self.store.capabilities;
+        let facts = &self.store.facts;
         match verb {
             "put" => self.workload == "register",
             "get" => matches!(self.workload, "register" | "append"),
-            "delete" => self.workload == "register" && capabilities.ops.contains(&"delete"),
-            "snapshot" => capabilities.orders.contains(&OrderKind::Snapshot),
+            "delete" => self.workload == "register" && facts.ops.contains(&"delete"),
+            "snapshot" => facts.orders.contains(&OrderKind::Snapshot),
             _ => true,
         }
     }

@@ -94,7 +94,7 @@ impl Fitter<'_> {
             return Err(Unfit::Invalid(self.mistake(format!("there is no store `{name}`"))));
         };
         // Most stores have no transactions, so their files lack nothing.
-        if self.parsed.scenario.topic == Topic::Transactions && !store.capabilities.ops.contains(&"txn") {
+        if self.parsed.scenario.topic == Topic::Transactions && !store.facts.ops.contains(&"txn") {
             let why = "the store file describes no transactions. If the store has them, add `txn` or `sql` under `client`";
             return Err(Unfit::Unsupported(why.to_owned()));
         }
@@ -125,7 +125,7 @@ impl Fitter<'_> {
         suite.fit_workload();
         suite.fit_timeouts(failover_ns);
 
-        let hits_any_node = situation.role.is_some() && !store.capabilities.roles;
+        let hits_any_node = situation.role.is_some() && !store.facts.reports_leader;
         if hits_any_node {
             notes
                 .push(format!("{} does not report its leader, so the fault hits any node", store.entry.name));

@@ -68,7 +68,7 @@ fn every_example_is_read_and_its_own() {
         let example = &system.entry.example;
         let source = |kind| format!("{head}system: {example}\nworkload: {{ kind: {kind} }}\n");
         let kinds = [("write", "register, mix: { write: 1 }"), ("enqueue", "queue"), ("add", "set")];
-        let fitting = kinds.iter().find(|(function, _)| system.capabilities.ops.contains(function));
+        let fitting = kinds.iter().find(|(function, _)| system.facts.ops.contains(function));
         let suite = accept(&source(fitting.expect("each store takes one of these workloads").1));
         assert_eq!(suite.system.system, system.entry.name);
     }
@@ -196,7 +196,8 @@ fn a_system_that_is_made_while_the_program_runs_has_words_of_its_own() {
         settings: vec![reads].leak(),
         tells: vec![ViewField::Role].leak(),
         failpoints: intern::texts(["mid_apply"]),
-        ..stores::etcd::KIND
+        rules: None,
+        ..stores::registry::BUNDLED
     };
     let words = vocabulary_of(&[mine]);
     let read = |settings: &str, condition: &str| {

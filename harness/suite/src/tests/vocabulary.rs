@@ -8,9 +8,10 @@ use std::sync::Arc;
 use checker::params::{Param, Params, Setting, SettingType};
 use nemesis::fault::{Fault, Requirements};
 use script::expr::Function;
+use stores::facts::ToldEvents;
 use stores::order::OrderKind;
 use stores::registry::SystemOptions;
-use stores::system::{Capabilities, System};
+use stores::system::{StoreFacts, System};
 
 use crate::{
     CheckEntry, EvidenceSource, FaultEntry, RegistryEntry, RuleBook, RuleEntry, SystemEntry, Vocabulary,
@@ -135,20 +136,21 @@ fn check(name: &'static str, evidence: EvidenceSource, settings: &'static [Setti
 }
 
 fn raftkv() -> SystemEntry {
-    let capabilities = Capabilities {
+    let facts = StoreFacts {
         ops: &["read", "write", "cas", "delete", "append", "add", "members"],
-        trace: true,
-        edits: true,
-        roles: true,
+        has_registers: true,
+        events: ToldEvents::new(events::EventKinds::TRACED, true),
+        has_editor: true,
+        reports_leader: true,
         orders: &[OrderKind::Campaign, OrderKind::Fsync, OrderKind::Failpoint],
-        write_modes: true,
-        starts: true,
-        returns: true,
+        has_write_modes: true,
+        has_start_options: true,
+        takes_members_back: true,
+        ..StoreFacts::default()
     };
     SystemEntry {
         entry: entry("raftkv", &[]),
-        capabilities,
-        facts: capabilities.facts(),
+        facts,
         failpoints: &["before_fsync", "mid_apply"],
         tells: Function::ALL.to_vec(),
         rules: Some(rules()),
@@ -166,20 +168,11 @@ fn etcd() -> SystemEntry {
         default: Some("100000"),
         doc: "Entries until a snapshot.",
     };
-    let capabilities = Capabilities {
-        ops: &["read", "write", "cas", "delete"],
-        trace: false,
-        edits: false,
-        roles: false,
-        orders: &[],
-        write_modes: false,
-        starts: false,
-        returns: false,
-    };
+    let facts =
+        StoreFacts { ops: &["read", "write", "cas", "delete"], has_registers: true, ..StoreFacts::default() };
     SystemEntry {
         entry: entry("etcd", &[SNAPSHOTS]),
-        capabilities,
-        facts: capabilities.facts(),
+        facts,
         failpoints: &[],
         tells: vec![Function::Role],
         rules: None,

@@ -18,10 +18,7 @@ use serde::Deserialize;
 use serde_json::{Value as Json, json};
 
 use super::raw::Object;
-use super::{
-    CLIENT_PORT, COUNT_FROM_N1, Exercise, FirstNode, PEER_PORT, STRIDE, client_name,
-    services,
-};
+use super::{CLIENT_PORT, COUNT_FROM_N1, Exercise, FirstNode, PEER_PORT, STRIDE, client_name, services};
 use crate::ids::{CONTROL, NodeId};
 
 /// Messages are lost if the kernel of their receiver has not acknowledged them for this long.

@@ -17,7 +17,7 @@ const FILE: (&str, &str) = ("file", "file: wal/*");
 impl<'r, 'n> Reader<'r, 'n> {
     /// Refuses an edit that needs the format of the files, or files that the store does not name.
     fn can_be_edited(&self, given: &Given<'_>, out: &mut Diagnostics) -> Option<()> {
-        let Some(system) = self.system.entry.filter(|system| !system.capabilities.edits) else {
+        let Some(system) = self.system.entry.filter(|system| !system.facts.has_editor) else {
             return Some(());
         };
         let kind = match given.verb {

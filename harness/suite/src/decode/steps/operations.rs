@@ -241,7 +241,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             let message = format!("a `{word}` that is more than a plain one turns to one node");
             out.push(Diagnostic::new(place.clone(), message).help("add for example `at: n1`"));
         }
-        if let Some(system) = self.system.entry.filter(|system| !system.capabilities.write_modes) {
+        if let Some(system) = self.system.entry.filter(|system| !system.facts.has_write_modes) {
             let message = format!("`{}` knows no such writes", system.entry.name);
             out.push(Diagnostic::new(place, message).label("this step can never be taken"));
         }
@@ -304,7 +304,7 @@ impl<'r, 'n> Reader<'r, 'n> {
 
     fn can_perform(&self, function: OpFunction, fields: &Fields<'n>, out: &mut Diagnostics) {
         let Some(system) = self.system.entry else { return };
-        let ops = system.capabilities.ops;
+        let ops = system.facts.ops;
         if !ops.contains(&function.name()) {
             let message = format!("`{}` cannot perform {}", system.entry.name, function.name());
             let help = format!("it performs {}", suggest::one_of(ops));

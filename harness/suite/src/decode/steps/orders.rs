@@ -31,7 +31,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         out: &mut Diagnostics,
     ) -> Option<()> {
         let Some(system) = self.system.entry else { return Some(()) };
-        if system.capabilities.orders.contains(&kind) {
+        if system.facts.orders.contains(&kind) {
             return Some(());
         }
         let message = format!("`{}` cannot be told to {kind}", system.entry.name);

@@ -118,7 +118,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         let Some(system) = self
             .system
             .entry
-            .filter(|system| !system.capabilities.starts || system.facts.starts_by_rules_only)
+            .filter(|system| !system.facts.has_start_options || system.facts.starts_by_rules_only)
         else {
             return Some(());
         };
@@ -135,7 +135,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         out: &mut Diagnostics,
     ) -> Option<Vec<(String, String)>> {
         let system = self.system.entry?;
-        let rule_book = if system.capabilities.starts { system.rules.as_ref() } else { None };
+        let rule_book = if system.facts.has_start_options { system.rules.as_ref() } else { None };
         let Some(rule_book) = rule_book else {
             let message = format!("`{}` has no rules that could be switched", system.entry.name);
             out.push(Diagnostic::new(given.place.clone(), message));

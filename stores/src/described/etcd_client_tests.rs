@@ -1,9 +1,13 @@
-//! The outcomes that the client of etcd gives for answers and for silence.
+//! The outcomes that the client program of etcd gives for answers and for broken connections.
 
-use serde_json::json;
+use serde_json::{Value as Json, json};
+use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
-use super::*;
+use super::fill::PlaceholderValues;
+use super::program::{Launch, ProgramClient};
+use crate::client::Client;
 use crate::drivers::wire_test::{Act, OP_TIMEOUT, Servers, guarded, serve};
+use crate::ids::NodeId;
 
 fn ok(body: Json) -> Act {
     Act::Answer(200, body.to_string())
@@ -32,7 +36,19 @@ fn lost_txn() -> Act {
 }
 
 async fn call(servers: &Servers, op: &Op) -> Outcome {
-    let client = EtcdClient::new(&servers.members, NodeId(1), OP_TIMEOUT, servers.port);
+    let program = concat!(env!("CARGO_MANIFEST_DIR"), "/files/etcd-client.py");
+    let launch = Launch {
+        command: vec!["python3".into(), program.into()],
+        start_limit: Some(OP_TIMEOUT),
+        ..Launch::default()
+    };
+    let client = ProgramClient::new(
+        launch,
+        (servers.port, &PlaceholderValues::new()),
+        &servers.members,
+        NodeId(1),
+        OP_TIMEOUT,
+    );
     guarded(client.call(ProcessId(0), op)).await.outcome
 }
 
@@ -43,7 +59,7 @@ async fn what_may_have_had_an_effect_is_unknown() {
         leader_changed,
         Act::Answer(408, String::new()),
         Act::CloseAfterRequest,
-        Act::Hang,
+        Act::CloseInAnswer,
         ok(json!({})),
         ok(json!("x")),
     ];
@@ -72,10 +88,10 @@ async fn an_append_tries_again_only_after_a_lost_comparison() {
     assert_eq!(call(&servers, &append()).await, Outcome::Ok(Reply::Done));
     let requests = servers.requests();
     assert_eq!(requests.len(), 3);
-    assert!(requests[1].1.contains("\"mod_revision\":\"0\""), "{}", requests[1].1);
-    assert!(requests[2].1.contains("\"mod_revision\":\"5\""), "{}", requests[2].1);
-    // ["1","2"] in base64.
-    assert!(requests[2].1.contains("WyIxIiwiMiJd"), "{}", requests[2].1);
+    assert!(requests[1].1.contains("\"mod_revision\": \"0\""), "{}", requests[1].1);
+    assert!(requests[2].1.contains("\"mod_revision\": \"5\""), "{}", requests[2].1);
+    // ["1", "2"] in base64.
+    assert!(requests[2].1.contains("WyIxIiwgIjIiXQ=="), "{}", requests[2].1);
 }
 
 #[tokio::test]
@@ -89,10 +105,16 @@ async fn an_append_whose_transaction_is_unclear_is_unknown_and_whose_read_is_unc
 }
 
 #[tokio::test]
-async fn an_append_that_always_loses_gives_up() {
+async fn a_rejected_request_has_failed() {
+    let servers = serve(&[Some(vec![Act::Answer(400, r#"{"message":"too large"}"#.into())])]).await;
+    assert_eq!(call(&servers, &write()).await, Outcome::Failed("HTTP 400: too large".into()));
+}
+
+#[tokio::test]
+async fn a_cas_from_nothing_compares_the_version_and_reports_what_it_found() {
     let servers = serve(&[Some(vec![lost_txn()])]).await;
-    // The first answer is read as that of a range without a key.
-    let client = EtcdClient::new(&servers.members, NodeId(1), Duration::from_millis(50), servers.port);
-    let end = guarded(client.call(ProcessId(0), &append())).await;
-    assert_ne!(end.outcome, Outcome::Ok(Reply::Done));
+    let cas = Op::Cas { key: Key::new("l"), expected: Value::Nil, new: Value::Int(2) };
+    let found = Value::List(vec![Value::Int(1)]);
+    assert_eq!(call(&servers, &cas).await, Outcome::Ok(Reply::Mismatch(Some(found))));
+    assert!(servers.requests()[0].1.contains(r#""target": "VERSION", "version": "0""#));
 }
