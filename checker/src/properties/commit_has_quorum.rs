@@ -12,10 +12,12 @@
 //! acknowledgement of each follower that falls short. Reference: Ongaro & Ousterhout, section 5.3.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::{EventKind, EventKinds};
 
 use super::configurations::{TracedConfigurations, VoterSets};
+use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{Commit, PackedTrace, TraceEvent, TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
@@ -25,9 +27,14 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A leader commits an entry only after a majority of its configuration has acknowledged the entry in that term.",
     example: "checks: [commit-has-quorum]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(CONFIGURATION_EVENTS.and(EventKinds::of(&[
+        EventKind::Role,
+        EventKind::Ack,
+        EventKind::Commit,
+    ]))),
+    shows: Harm::BrokenRule,
+    applies: Applies::Usually,
+    judge,
 };
 
 /// The acknowledgements that the traces of all nodes report.
@@ -38,7 +45,7 @@ struct Acks {
     has_events: Vec<bool>,
 }
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let acks = match acks(trace, budget) {
         Ok(acks) => acks,

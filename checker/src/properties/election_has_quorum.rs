@@ -9,10 +9,13 @@
 //! The reader of a violation sees the election and the votes. Reference: Ongaro & Ousterhout, section 5.2.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Role, Vote};
+use vocabulary::event::EventKinds;
 
 use super::configurations::VoterSets;
+use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Cause, Verdict};
@@ -22,12 +25,13 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A majority voted for each leader in its term.",
     example: "checks: [election-has-quorum]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(CONFIGURATION_EVENTS.and(EventKinds::of(&[Role, Vote]))),
+    shows: Harm::BrokenRule,
+    applies: Applies::OnlyIfNamed,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     // The voters of a candidate in a term, each with its event.
     let mut votes: FxHashMap<(TracedNode, u64), Vec<(TracedNode, usize)>> = FxHashMap::default();

@@ -12,9 +12,12 @@
 
 use std::collections::BTreeMap;
 
+use vocabulary::event::{EventKind, EventKinds};
+
 use super::by_index::ByIndex;
+use super::input::LOG_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::logs::{PackedLog, PackedSlot, Row};
 use crate::trace::{PackedTrace, TraceEvent, TraceEventKind, TracedEntry, TracedNode, TracedRole};
@@ -25,12 +28,13 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "An entry that was committed in a term is in the log of every leader of a later term.",
     example: "checks: [leader-completeness]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(LOG_EVENTS.and(EventKinds::of(&[EventKind::Role, EventKind::Commit]))),
+    shows: Harm::LostEntry,
+    applies: Applies::Usually,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let committed = match Committed::new(trace, budget) {
         Ok(committed) => committed,

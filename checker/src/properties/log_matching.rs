@@ -12,8 +12,9 @@
 use rustc_hash::FxHashMap;
 
 use super::by_index::ByIndex;
+use super::input::LOG_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::logs::{PackedLog, Row};
 use crate::trace::{PackedTrace, Span, TraceEventKind, TracedEntry};
@@ -24,9 +25,10 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "If two logs have an entry with the same index and term, they are equal up to that entry.",
     example: "checks: [log-matching]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(LOG_EVENTS),
+    shows: Harm::BrokenRule,
+    applies: Applies::Usually,
+    judge,
 };
 
 /// The first append that was seen for an index and a term.
@@ -38,7 +40,7 @@ struct First {
     before: Option<(u64, usize)>,
 }
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut known = Known::default();
     let mut logs = vec![PackedLog::default(); trace.nodes.len()];

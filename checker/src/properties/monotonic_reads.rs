@@ -11,7 +11,7 @@
 use rustc_hash::FxHashMap;
 
 use super::sessions::{SessionIndex, saw};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, ProcessId, Value};
 use crate::linearizability::describe;
 use crate::params::Params;
@@ -23,11 +23,12 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [monotonic-reads]",
     settings: &[],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    shows: Harm::StaleRead,
+    applies: Applies::BeyondReadAfterWrite,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let sessions = match SessionIndex::new(run.history, budget) {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),

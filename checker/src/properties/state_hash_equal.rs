@@ -10,9 +10,11 @@
 //! sees the two hashes. Reference: Ongaro & Ousterhout, section 2, and etcd's issue 13766.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::State;
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::TraceEventKind;
 use crate::verdict::{Budget, Verdict};
@@ -22,12 +24,13 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "Replicas that applied entries up to the same index have the same state.",
     example: "checks: [state-hash-equal]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[State])),
+    shows: Harm::DivergedState,
+    applies: Applies::Usually,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut states: FxHashMap<u64, (u64, usize)> = FxHashMap::default();
     let mut compared = 0;

@@ -5,7 +5,7 @@
 use rustc_hash::FxHashMap;
 
 use super::by_key::{answer, judge_keys, violated};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
 
@@ -15,11 +15,12 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [unique-ids]",
     settings: &[],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    shows: Harm::WrongAnswer,
+    applies: Applies::WithItsWorkload,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     judge_keys(run, budget, "ids", &|operations| {
         let mut given = FxHashMap::default();
         for call in operations.iter().filter(|call| call.op.name() == "generate") {

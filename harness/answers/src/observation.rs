@@ -6,8 +6,8 @@ use std::num::NonZeroU64;
 use std::path::Path;
 
 use checker::history::Recording;
-use checker::properties::names::{COMMIT_ADVANCES, CONVERGES, ISOLATION, LOST_COMMITS, STALE_READ};
-use checker::properties::{self, PropertyInput};
+use checker::properties::names::{CONVERGES, ISOLATION, LOST_COMMITS, STALE_READ};
+use checker::properties::{self, Harm};
 use checker::verdict::Verdict as CheckVerdict;
 use judge::{Check, Covered, Item, Judgement, NODES_STAY_UP, RECOVERS, Recovery, Required};
 use nemesis::target::Effect;
@@ -22,10 +22,6 @@ use crate::isolation::IsolationReport;
 use crate::nodes;
 use crate::service::{FaultTimes, ObservedOutage};
 use judge::NotTested;
-
-/// The checks that only relay a store's own complaints. A store may rightly complain about the very error
-/// that was injected.
-const COMPLAINTS: [&str; 2] = ["assertions", "never"];
 
 #[derive(Clone, Debug)]
 pub(crate) struct Observation {
@@ -147,8 +143,10 @@ impl Observation {
             labels,
             ..Self::empty(covered.map_err(|omission| late.unwrap_or(omission.reason)))
         };
-        let is_complaint =
-            |observed: &mut ObservedViolation| COMPLAINTS.contains(&observed.violation.check.as_str());
+        // A store may rightly complain about the very error that was injected.
+        let is_complaint = |observed: &mut ObservedViolation| {
+            matches!(observed.violation.harm(), Harm::LoggedError | Harm::FailedAssertion)
+        };
         let complaints = observation.violations.extract_if(.., is_complaint);
         observation.complaints = complaints.map(|observed| observed.violation).collect();
         if let Some(window) = window {
@@ -225,7 +223,7 @@ fn end_of_clients(judgement: &Judgement) -> Nanos {
 }
 
 fn is_of_history(check: &Check) -> bool {
-    properties::find(&check.name).is_some_and(|kind| kind.needs != PropertyInput::Trace)
+    properties::find(&check.name).is_some_and(|kind| !kind.needs.is_trace())
 }
 
 fn violation(
@@ -235,7 +233,7 @@ fn violation(
     page: &Path,
 ) -> Option<ObservedViolation> {
     let CheckVerdict::Violated(found) = &check.verdict else { return None };
-    if [RECOVERS, NODES_STAY_UP, COMMIT_ADVANCES].contains(&check.name.as_str()) {
+    if matches!(check.harm(), Harm::ClusterDown | Harm::NodeDown | Harm::StuckNode) {
         return None;
     }
     let complete = judge::first_violation(std::slice::from_ref(check));
@@ -319,14 +317,14 @@ fn numbers(
     });
     let has_diverged = anomalies.is_some_and(|anomalies| anomalies.diverged_keys > 0);
     let lost_writes = lost_writes(judgement, anomalies).filter(|lost| *lost > 0 || !has_diverged);
+    let forbids_loss = |check: &Check| {
+        check.is_violated() && matches!(check.harm(), Harm::LostWrite | Harm::DivergedReplicas)
+    };
     let mut numbers = Numbers {
         checked_writes: anomalies.map_or(0, |anomalies| anomalies.checked_updates),
         lost_writes,
         has_diverged,
-        is_loss_allowed: lost_writes > Some(0)
-            && [LOST_COMMITS, CONVERGES]
-                .iter()
-                .all(|name| check(judgement, name).is_none_or(|check| !check.is_violated())),
+        is_loss_allowed: lost_writes > Some(0) && !judgement.judged.checks.iter().any(forbids_loss),
         missed_writes: anomalies.and_then(|anomalies| NonZeroU64::new(anomalies.missed_updates)),
         fault_ms: (window.until - window.from) / NS_PER_MS,
         leader_changes: recorded.record.as_ref().and_then(|record| leader_changes(record, window)),
