@@ -108,7 +108,7 @@ def find(**request):
         raise NoEffect(str(error)) from error
 
 
-def put_if(key, value, **comparison):
+def put_if(key, value, comparison):
     """Returns None if the comparison has held, and else what a read of the key has found."""
     put = {"request_put": {"key": key, "value": encoded(value)}}
     answer = etcd.ask("txn", {"compare": [{"key": key, **comparison}], "success": [put], "failure": [{"request_range": {"key": key}}]})
@@ -118,7 +118,7 @@ def put_if(key, value, **comparison):
 def cas(call):
     expected = call["expected"]
     comparison = {"target": "VERSION", "version": "0"} if expected is None else {"target": "VALUE", "value": encoded(expected)}
-    found = put_if(path("kv", call), call["new"], **comparison)
+    found = put_if(path("kv", call), call["new"], comparison)
     return {"ok": None} if found is None else {"mismatch": content(found)}
 
 
@@ -131,7 +131,7 @@ def append(call):
         if not isinstance(elements, list):
             raise NoEffect(f"the value of {call['key']} is no list")
         revision = found[0]["mod_revision"] if found else "0"
-        found = put_if(key, json.dumps([*elements, str(call["value"])]), target="MOD", mod_revision=revision)
+        found = put_if(key, json.dumps([*elements, str(call["value"])]), {"target": "MOD", "mod_revision": revision})
     return {"ok": None}
 
 

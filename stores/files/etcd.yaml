@@ -33,9 +33,9 @@ start:
 # Nodes that start at the same moment miss each other, and wait for seconds.
 start-interval: 60ms
 
-ready:  { post: /v3/maintenance/status, body: "{}" }
-leader: { post: /v3/maintenance/status, body: "{}", value: /leader, has: "{id}" }
-status: { post: /v3/maintenance/status, body: "{}", id: /header/member_id, term: /raftTerm, commit: /raftIndex, applied: /raftAppliedIndex }
+ready:  { get: /debug/vars }
+leader: { get: /debug/vars, value: /raft.status/raftState, has: StateLeader }
+status: { get: /debug/vars, term: /raft.status/term, commit: /raft.status/commit, applied: /raft.status/applied }
 logs: etcd-raft
 membership: { post: /v3/cluster/member/list, body: "{}", value: /members, id: /ID, learner: isLearner }
 # etcd refuses a change of its members until all have been connected for 5 s.

@@ -41,7 +41,7 @@ impl Files {
         let run_dir = options.run_dir.canonicalize().and_then(|path| crate::path_alias::directory(&path));
         let run_dir = run_dir.map_err(failed("the run directory"))?;
         let facts = options.system.facts();
-        let writable = layers::writable_paths(&facts).map_err(failed("a path under `writable`"))?;
+        let writable = layers::writable_paths(facts).map_err(failed("a path under `writable`"))?;
         let site = Site::prepare(hosts, &run_dir, &writable).map_err(failed("the hosts of the nodes"))?;
         let ids = Vec::from_iter(hosts.iter().map(|(id, _)| *id));
         let locations = Vec::from_iter(ids.iter().map(|id| options.system.data_location(*id)));
@@ -54,7 +54,7 @@ impl Files {
             fs::create_dir_all(&shared_folder).map_err(failed("the shared folder"))?;
         }
         let layers =
-            layers::build(&ids, &run_dir, &writable, &facts).map_err(failed("the layers of the nodes"))?;
+            layers::build(&ids, &run_dir, &writable, facts).map_err(failed("the layers of the nodes"))?;
         site.install_names(&layers).map_err(failed("the host names of the nodes"))?;
         let known_hosts = KnownHosts { members, hosts, site: &site };
         let prepare = |(&(id, address), layer): (&(NodeId, IpAddr), &Arc<Layer>)| {

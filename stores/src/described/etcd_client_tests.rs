@@ -118,3 +118,12 @@ async fn a_cas_from_nothing_compares_the_version_and_reports_what_it_found() {
     assert_eq!(call(&servers, &cas).await, Outcome::Ok(Reply::Mismatch(Some(found))));
     assert!(servers.requests()[0].1.contains(r#""target": "VERSION", "version": "0""#));
 }
+
+#[tokio::test]
+async fn a_cas_from_a_value_compares_that_value() {
+    let servers = serve(&[Some(vec![ok(json!({ "header": {}, "succeeded": true }))])]).await;
+    let cas = Op::Cas { key: Key::new("r1"), expected: Value::Int(1), new: Value::Int(2) };
+    assert_eq!(call(&servers, &cas).await, Outcome::Ok(Reply::Done));
+    // 1 in base64.
+    assert!(servers.requests()[0].1.contains(r#""target": "VALUE", "value": "MQ==""#));
+}
