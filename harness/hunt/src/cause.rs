@@ -236,7 +236,7 @@ impl FailedRun<'_> {
         let check = *exit.or(violated.first())?;
         let Verdict::Violated(found) = &check.verdict else { return None };
         // Only faults before this time can be its cause.
-        let first_exit = if exit.is_some() { self.record.unexpected_exits.first() } else { None };
+        let first_exit = if exit.is_some() { self.record.first_unexpected_exit() } else { None };
         let violated_at = judge::first_violation(std::slice::from_ref(check));
         let until = first_exit.map(|exit| exit.at).or(violated_at).unwrap_or(u64::MAX);
         let mut spans = run_files::fault_spans(self.judged);
@@ -373,7 +373,7 @@ impl FailedRun<'_> {
     /// A copy of `cause` for each message of the store, if this check is about messages.
     fn with_messages(&self, cause: &Cause, check: &Check, found: &Counterexample) -> Vec<Cause> {
         let Ok(dir) = RunDir::open(&self.judged.directory) else { return Vec::new() };
-        let exits = &self.record.unexpected_exits;
+        let exits = Vec::from_iter(self.record.unexpected_exits());
         let of_exit = |exit| {
             cause.with_message(StoreMessage::from_exit(dir.path(), exit)).with_former_name(dir.path(), exit)
         };
@@ -381,7 +381,7 @@ impl FailedRun<'_> {
             NODES_STAY_UP if exits.is_empty() => {
                 found.evidence.iter().map(|crash| StoreMessage::from_line(dir.path(), &crash.what)).collect()
             }
-            NODES_STAY_UP => return exits.iter().map(of_exit).collect(),
+            NODES_STAY_UP => return exits.into_iter().map(of_exit).collect(),
             "never" => StoreMessage::of_never_lines(&dir),
             "assertions" => StoreMessage::of_assertions(&dir),
             _ => Vec::new(),
