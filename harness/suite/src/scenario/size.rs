@@ -55,9 +55,7 @@ mod tests {
     use super::*;
 
     fn stating(sizes: &[u16]) -> StoreFacts {
-        let mut facts = StoreFacts::default();
-        facts.sizes = sizes.to_vec();
-        facts
+        StoreFacts { sizes: sizes.to_vec(), ..StoreFacts::default() }
     }
 
     #[test]
