@@ -122,6 +122,17 @@ fn a_cycle_does_not_depend_on_the_names_of_its_keys() {
 }
 
 #[test]
+fn transactions_without_invocations_have_the_positions_of_their_completions() {
+    let text = "{:type :ok, :f :txn, :value [[:append :z 1]], :process 0}
+{:type :ok, :f :txn, :value [[:append :x 1] [:r :y [1]]], :process 1}
+{:type :ok, :f :txn, :value [[:append :y 1] [:r :x [1]]], :process 2}
+";
+    let found = result(&Place::new(), text, &[]);
+    let calls = Vec::from_iter(found["evidence"].as_array().unwrap().iter().map(|item| item["call"].clone()));
+    assert_eq!(calls, [json!(1), json!(2)], "{found}");
+}
+
+#[test]
 fn an_initial_value_does_not_shift_the_positions_of_the_calls() {
     let text = "{:type :invoke, :f :write, :value 1, :process 4}
 {:type :ok, :f :write, :value 1, :process 4}

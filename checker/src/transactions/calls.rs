@@ -57,8 +57,8 @@ impl<'h> Numbering<'h> {
         let steps = steps(call)?.into_iter().map(|step| self.step(step, fate)).collect::<Option<_>>()?;
         self.all.list.push(Transaction {
             process: call.process,
-            invoked: call.invoked.index,
-            completed: call.settled().map_or(usize::MAX, |end| end.index),
+            invoked: call.invoked.index + 1,
+            completed: call.settled().map_or(usize::MAX, |end| end.index + 1),
             times: (call.invoked.time, call.settled().map(|end| end.time)),
             fate,
             steps,

@@ -99,7 +99,7 @@ pub(super) fn counterexample(
                 transaction: Some(position + 1),
                 ..Caller::new(transaction.process)
             }),
-            call: Some(transaction.invoked),
+            call: Some(transaction.call()),
             what: objects.describe(transactions, transaction),
         }
     });

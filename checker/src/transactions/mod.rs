@@ -103,9 +103,9 @@ pub enum MicroOp {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transaction {
     pub process: ProcessId,
-    /// The position of its invocation in the history.
+    /// The number of its invocation among the events, from 1. It is 0 in a history that has no invocations.
     pub invoked: usize,
-    /// The position of its completion; `usize::MAX` if it has none.
+    /// The number of its completion; `usize::MAX` if it has none.
     pub completed: usize,
     /// The times of the invocation and the completion, in nanoseconds, or in lines if the history has no
     /// times.
@@ -137,6 +137,11 @@ impl Transactions {
 }
 
 impl Transaction {
+    /// The position of its first event, as in [`Evidence::call`](crate::verdict::Evidence::call).
+    pub fn call(&self) -> usize {
+        if self.invoked == 0 { self.completed } else { self.invoked }.saturating_sub(1)
+    }
+
     fn bytes(&self) -> usize {
         let seen = |step: &MicroOp| match step {
             MicroOp::Read { seen: Some(seen), .. } => size_of_val::<[Element]>(seen),

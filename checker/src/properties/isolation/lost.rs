@@ -139,7 +139,7 @@ impl<'r> Commits<'r> {
             left: FxHashSet::default(),
         };
         let from = run.final_reads_from.unwrap_or(usize::MAX);
-        reads(all).filter(|read| all.list[read.by].invoked >= from).for_each(|read| commits.note_final(read));
+        reads(all).filter(|read| all.list[read.by].call() >= from).for_each(|read| commits.note_final(read));
         commits.lagging = commits.lagging_nodes();
         commits.left = commits.nodes_that_left();
         commits

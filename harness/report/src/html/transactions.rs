@@ -28,7 +28,7 @@ pub fn picture(
 ) -> (Chart, Option<usize>) {
     let list = &transactions.list;
     let position =
-        |entry: &ProofEntry| list.iter().position(|transaction| Some(transaction.invoked) == entry.call);
+        |entry: &ProofEntry| list.iter().position(|transaction| Some(transaction.call()) == entry.call);
     let found: Vec<(usize, &ProofEntry)> =
         core.iter().filter_map(|entry| Some((position(entry)?, entry))).collect();
     let positions: Vec<usize> = found.iter().map(|(at, _)| *at).collect();
