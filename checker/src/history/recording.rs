@@ -47,7 +47,7 @@ pub struct Recording {
 
 impl Recording {
     /// Pairs the events of a history into operations. It does not check that the times never decrease.
-    pub(crate) fn new(history: History) -> Result<Recording, Malformed> {
+    pub fn new(history: History) -> Result<Recording, Malformed> {
         let mut recorder = Recorder::default();
         for Event { time, process, node, body } in history.events {
             match body {
@@ -85,6 +85,16 @@ impl Recording {
 
     pub fn operations(&self) -> impl ExactSizeIterator<Item = Operation<'_>> {
         (0..self.len()).map(|at| self.operation(at))
+    }
+
+    /// The position of the operation whose invocation is the event at the position `call`.
+    pub fn position_of(&self, call: usize) -> Option<usize> {
+        self.rows.binary_search_by_key(&call, |row| row.invoked as usize).ok()
+    }
+
+    /// The operation whose invocation is the event at this position.
+    pub fn call(&self, call: usize) -> Option<Operation<'_>> {
+        self.position_of(call).map(|at| self.operation(at))
     }
 
     /// The position of the first operation that was invoked at this time or later.

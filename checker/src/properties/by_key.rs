@@ -2,32 +2,32 @@
 
 use std::collections::BTreeMap;
 
-use super::PackedRun;
+use super::Run;
 use crate::history::{Key, Op, Operation, Reply, Value};
 use crate::linearizability::evidence;
 use crate::params::{Param, Params};
-use crate::verdict::{Budget, Cause, Coverage, Verdict};
+use crate::verdict::{Budget, Cause, Coverage, Summary, Verdict};
 
 /// How many things of a key were examined, or the verdict if the property does not simply hold there.
 pub(super) type Examined = Result<u64, Verdict>;
 
 /// Like [`count_in_keys`], as a verdict. It is inconclusive if there was nothing to examine.
 pub(super) fn judge_keys(
-    run: &PackedRun<'_>,
+    run: &Run<'_>,
     budget: &Budget<'_>,
     unit: &str,
     judge: &dyn Fn(&[Operation<'_>]) -> Examined,
 ) -> Verdict {
     match count_in_keys(run, budget, judge) {
         Ok(0) => undecided(format!("there were no {unit}")),
-        Ok(examined) => Verdict::Holds(Coverage { examined, unit: unit.to_owned(), power: None }),
+        Ok(examined) => Verdict::Holds(Coverage::new(examined, unit)),
         Err(verdict) => verdict,
     }
 }
 
 /// Judges the operations of each key, in the order of their invocations. A violation wins over a key that is undecided.
 pub(super) fn count_in_keys(
-    run: &PackedRun<'_>,
+    run: &Run<'_>,
     budget: &Budget<'_>,
     judge: &dyn Fn(&[Operation<'_>]) -> Examined,
 ) -> Examined {
@@ -52,7 +52,7 @@ pub(super) fn count_in_keys(
 }
 
 /// A violation that these operations prove.
-pub(super) fn violated(summary: String, proof: &[&Operation<'_>]) -> Verdict {
+pub(super) fn violated(summary: impl Into<Summary>, proof: &[&Operation<'_>]) -> Verdict {
     super::evidence::violated(summary, proof.iter().copied().map(evidence).collect())
 }
 
@@ -91,7 +91,7 @@ pub(super) fn precedes(first: &Operation<'_>, second: &Operation<'_>) -> bool {
 }
 
 /// Whether the operation belongs to the final reads.
-pub(super) fn is_final(run: &PackedRun<'_>, operation: &Operation<'_>) -> bool {
+pub(super) fn is_final(run: &Run<'_>, operation: &Operation<'_>) -> bool {
     run.final_reads_from.is_some_and(|from| operation.invoked.index >= from)
 }
 

@@ -8,8 +8,12 @@
 //! configuration before, or it counts by members that nobody agreed on. The reader of a violation sees the configuration and the
 //! removal. Reference: Ongaro's thesis, section 4.1.
 
+use vocabulary::event::EventKind::{Append, Truncate};
+use vocabulary::event::EventKinds;
+
+use super::input::CONFIGURATION_EVENTS;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{ConfigState, SnapshotState, TraceEventKind};
 use crate::verdict::{Budget, Verdict};
@@ -19,9 +23,10 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node gives a configuration up when its entry leaves the log.",
     example: "checks: [config-in-log]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(CONFIGURATION_EVENTS.and(EventKinds::of(&[Append, Truncate]))),
+    shows: Harm::BrokenRule,
+    applies: Applies::OnlyIfNamed,
+    judge,
 };
 
 /// The latest configuration in the log of a node.
@@ -32,7 +37,7 @@ struct Latest {
     removed_at: Option<usize>,
 }
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut examined = 0;
     let mut nodes: Vec<Option<Latest>> = vec![None; trace.nodes.len()];

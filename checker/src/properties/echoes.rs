@@ -3,7 +3,7 @@
 //! Reference: the workload `echo` of Maelstrom.
 
 use super::by_key::{answer, argument, judge_keys, violated};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
 
@@ -13,11 +13,12 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [echoes]",
     settings: &[],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    shows: Harm::WrongAnswer,
+    applies: Applies::WithItsWorkload,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     judge_keys(run, budget, "answered calls", &|operations| {
         let mut examined = 0;
         for call in operations {

@@ -8,9 +8,11 @@
 //! figure 3. One node that leads a term again after a restart is not counted: there still was only one leader.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::Role;
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -20,12 +22,13 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "At most one node leads in any term.",
     example: "checks: [election-safety]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Role])),
+    shows: Harm::BrokenRule,
+    applies: Applies::Usually,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut leaders: FxHashMap<u64, (TracedNode, usize)> = FxHashMap::default();
     let mut walk = Walk::new(trace, budget);

@@ -8,9 +8,11 @@
 //! removal. Reference: Ongaro & Ousterhout, figure 3.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Boot, Role, Truncate};
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -20,12 +22,13 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A leader never removes entries of its own log.",
     example: "checks: [leader-append-only]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Boot, Role, Truncate])),
+    shows: Harm::BrokenRule,
+    applies: Applies::Usually,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     // The election of each leader, and its term.
     let mut leads: FxHashMap<TracedNode, (usize, u64)> = FxHashMap::default();

@@ -25,12 +25,13 @@ use std::ops::Range;
 use vocabulary::lease::{self, GRANT, Lease, RENEW};
 
 use self::returns::Returns;
-use super::by_key::{answer, is_set, precedes, violated};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::by_key::{answer, is_set, precedes};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, Operation, Reply, Value};
+use crate::linearizability::evidence;
 use crate::params::{Param, Params, Setting, SettingType};
 use crate::sort;
-use crate::verdict::{Budget, Cause, Coverage, Verdict};
+use crate::verdict::{Budget, Cause, Coverage, LeaseViolation, Summary, Verdict, ViolationKind};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: super::names::LEASE_EXPIRY,
@@ -57,23 +58,10 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         },
     ],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    shows: Harm::WrongAnswer,
+    applies: Applies::WithItsWorkload,
+    judge,
 };
-
-/// What was done to the cluster, in the times of the history.
-#[derive(Clone, Debug, Default)]
-#[non_exhaustive]
-pub struct Disturbances {
-    /// The faults and the changes of the leader.
-    pub periods: Vec<Range<u64>>,
-    /// The start of the first fault that moved a clock. Its effect on deadlines may outlast the fault.
-    pub first_clock_fault: Option<u64>,
-    /// The name of each new leader, by the time at which it was first seen.
-    pub leaders: BTreeMap<u64, String>,
-    /// Whether the store promises less than linearizability.
-    pub allows_stale_reads: bool,
-}
 
 /// The verdict, and a sentence for each promise that the run could not test.
 #[derive(Clone, Debug)]
@@ -83,44 +71,12 @@ pub struct LeaseJudgement {
     pub unchecked: Vec<String>,
 }
 
-/// Which promise about a lease a store has broken.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum LeaseViolation {
-    ExpiredEarly,
-    DidNotExpire,
-    CameBack,
+fn judge(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+    judge_leases(run, params, budget).verdict
 }
 
-impl LeaseViolation {
-    /// What follows the key in the summary of a counterexample. Stored results have these words, so they do not change.
-    fn words(self) -> &'static str {
-        match self {
-            Self::ExpiredEarly => "expired early:",
-            Self::DidNotExpire => "did not expire:",
-            Self::CameBack => "came back after it had expired:",
-        }
-    }
-
-    /// The kind of a counterexample of `lease-expiry`, from its summary.
-    pub fn from_summary(summary: &str) -> Option<Self> {
-        [Self::ExpiredEarly, Self::DidNotExpire, Self::CameBack]
-            .into_iter()
-            .find(|kind| summary.contains(kind.words()))
-    }
-}
-
-fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
-    judge_leases(run, params, &Disturbances::default(), budget).verdict
-}
-
-/// Judges the leases of a run whose faults are known.
-pub fn judge_leases(
-    run: &PackedRun<'_>,
-    params: &Params,
-    disturbances: &Disturbances,
-    budget: &Budget<'_>,
-) -> LeaseJudgement {
+/// Judges the leases of a run, and tells what it could not test.
+pub fn judge_leases(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> LeaseJudgement {
     let decided = |verdict| LeaseJudgement { verdict, unchecked: Vec::new() };
     let duration = |setting, usual_ns| match params.0.get(setting) {
         Some(Param::Duration(ns)) => *ns,
@@ -128,11 +84,11 @@ pub fn judge_leases(
     };
     let expiry_delay_ns = duration("expiry-delay", lease::USUAL_EXPIRY_DELAY_NS);
     let resolution_ns = duration("resolution", lease::USUAL_RESOLUTION_NS);
-    let clocks_right_until = disturbances.first_clock_fault.unwrap_or(u64::MAX);
+    let clocks_right_until = run.disturbances.first_clock_fault.unwrap_or(u64::MAX);
     let judged_until = if is_set(params, "clock-faults", "judge") { u64::MAX } else { clocks_right_until };
-    let calm = calm_periods(run, disturbances);
+    let calm = calm_periods(run);
     let mut tally = Tally::default();
-    let mut returns = Returns::new(run, disturbances);
+    let mut returns = Returns::new(run);
     for calls in LeaseCalls::all(run) {
         let calls = match calls {
             Ok(calls) => calls,
@@ -146,7 +102,7 @@ pub fn judge_leases(
                 reached: format!("key {}", calls.lease.key),
             }));
         }
-        let early = calls.early_expiry(judged_until, resolution_ns).map(|early| early.violation(""));
+        let early = calls.early_expiry(judged_until, resolution_ns).map(|early| early.violation(None));
         if let Some(violated) = early.or_else(|| calls.overdue(&calm, expiry_delay_ns, resolution_ns)) {
             return decided(violated);
         }
@@ -186,7 +142,7 @@ pub fn judge_leases(
         );
     }
     let remark = format!("{} renewed, {} seen to expire", tally.renewed, tally.expired);
-    let coverage = Coverage { examined: tally.examined, unit: "leases".to_owned(), power: None };
+    let coverage = Coverage::new(tally.examined, "leases");
     LeaseJudgement { verdict: Verdict::Holds(coverage.with_remarks([remark])), unchecked }
 }
 
@@ -229,10 +185,10 @@ impl<'h> Tally<'h> {
                     && nodes.iter().all(|node| *node == first.promise.node)
             })?;
             let span = seconds(second.gone_at - first.promise.invoked.time);
-            Some(second.violation(&format!(
-                ". Rounding does not explain that, because {} had ended early just before, and both did so within {span}",
+            Some(second.violation(Some(format!(
+                "Rounding does not explain that, because {} had ended early just before, and both did so within {span}",
                 first.lease.key
-            )))
+            ))))
         })
     }
 }
@@ -248,17 +204,17 @@ struct EarlyExpiry<'h> {
 }
 
 impl EarlyExpiry<'_> {
-    fn violation(&self, addition: &str) -> Verdict {
+    fn violation(&self, addition: Option<String>) -> Verdict {
         let summary = format!(
-            "{} {} {} only {} after {} had been sent and then acknowledged, but the TTL is {} s{addition}",
+            "{} expired early: {} only {} after {} had been sent and then acknowledged, but the TTL is {} s",
             self.lease.key,
-            LeaseViolation::ExpiredEarly.words(),
             if self.gone.op.is_read() { "a read found no key" } else { "a renewal found no lease" },
             seconds(self.gone_at.saturating_sub(self.promise.invoked.time)),
             if is_renewal(&self.promise) { "its last renewal" } else { "its grant" },
             self.lease.ttl_seconds
         );
-        violated(summary, &[&self.grant, &self.promise, &self.gone])
+        let summary = Summary::from(summary).then_all(addition);
+        violated(LeaseViolation::ExpiredEarly, summary, [&self.grant, &self.promise, &self.gone])
     }
 }
 
@@ -272,7 +228,7 @@ struct LeaseCalls<'h> {
 
 impl<'h> LeaseCalls<'h> {
     /// The acknowledged leases. `Err` has the key of one that cannot be judged, because it is granted twice or other functions change it.
-    fn all(run: &PackedRun<'h>) -> impl Iterator<Item = Result<Self, Key>> {
+    fn all(run: &Run<'h>) -> impl Iterator<Item = Result<Self, Key>> {
         let mut keys: BTreeMap<&Key, Vec<Operation<'h>>> = BTreeMap::new();
         for call in run.history.operations().filter(|call| !call.failed()) {
             keys.entry(call.op.key()).or_default().push(call);
@@ -327,18 +283,22 @@ impl<'h> LeaseCalls<'h> {
             let calm_ns = seen.invoked.time.checked_sub(period.start.max(answered_at(last)?))?;
             let unknown = renewals().filter(|call| call.reply().is_none()).count() as u64;
             (calm_ns > life_ns.saturating_mul(1 + unknown)).then(|| {
-                let summary = format!(
-                    "{} {} its TTL is {} s, and a read still found it after {} without a renewal, a fault or a \
-                     new leader. If the store removes keys that late by design, state `expiry-delay`",
+                let summary = Summary::from(format!(
+                    "{} did not expire: its TTL is {} s, and a read still found it after {} without a renewal, a fault or a \
+                     new leader",
                     self.lease.key,
-                    LeaseViolation::DidNotExpire.words(),
                     self.lease.ttl_seconds,
                     seconds(calm_ns)
-                );
-                violated(summary, &[&self.grant, last, seen])
+                )).then("If the store removes keys that late by design, state `expiry-delay`");
+                violated(LeaseViolation::DidNotExpire, summary, [&self.grant, last, seen])
             })
         })
     }
+}
+
+fn violated(violation: LeaseViolation, summary: Summary, proof: [&Operation<'_>; 3]) -> Verdict {
+    let found = super::evidence::counterexample(summary, proof.map(evidence).into());
+    Verdict::Violated(found.of_kind(ViolationKind::Lease { violation }))
 }
 
 fn answered_at(call: &Operation<'_>) -> Option<u64> {
@@ -368,9 +328,9 @@ fn seconds(ns: u64) -> String {
 
 /// The periods in which the store is known to have been healthy, in the order of time. Each lies between two acknowledged grants, and
 /// has one in every half of a TTL.
-fn calm_periods(run: &PackedRun<'_>, disturbances: &Disturbances) -> Vec<Range<u64>> {
-    let mut troubled = disturbances.periods.clone();
-    troubled.extend(disturbances.first_clock_fault.map(|start| start..u64::MAX));
+fn calm_periods(run: &Run<'_>) -> Vec<Range<u64>> {
+    let mut troubled = run.disturbances.periods.clone();
+    troubled.extend(run.disturbances.first_clock_fault.map(|start| start..u64::MAX));
     let mut grants = Vec::new();
     for call in run.history.operations() {
         match (call.settled(), call.completed) {

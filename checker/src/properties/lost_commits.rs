@@ -23,7 +23,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use vocabulary::WRITE_ONCE_PREFIX;
 
 use super::by_key::is_set;
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, Op, Recording, Value};
 use crate::linearizability::{self, Call, Contradiction, FailedCas, KeyResult, OPEN};
 use crate::model::Turn;
@@ -44,8 +44,9 @@ pub(super) const KIND: PropertyKind = PropertyKind {
         doc: "With `acknowledged`, an update of unknown outcome may vanish although a read has shown it.",
     }],
     needs: PropertyInput::HistoryAndFinalReads,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    shows: Harm::LostWrite,
+    applies: Applies::Usually,
+    judge,
 };
 
 /// The updates that a store must keep.
@@ -63,7 +64,7 @@ impl Durable {
     }
 }
 
-fn judge(run: &PackedRun<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
     let durable = Durable::of(params);
     let evidence = |reason: String| Verdict::Inconclusive(Cause::Evidence { reason });
     let Some(from) = run.final_reads_from else {
@@ -153,11 +154,7 @@ pub(super) struct Losses<'h> {
 }
 
 /// Judges each key as the check does, and goes on after a loss. A key that cannot be decided does not count.
-pub(super) fn count<'h>(
-    run: &PackedRun<'h>,
-    durable: Durable,
-    budget: &Budget<'_>,
-) -> Result<Losses<'h>, Cause> {
+pub(super) fn count<'h>(run: &Run<'h>, durable: Durable, budget: &Budget<'_>) -> Result<Losses<'h>, Cause> {
     let mut losses = Losses::default();
     let Some(from) = run.final_reads_from else { return Ok(losses) };
     for (key, calls) in linearizability::split_all(run.history.operations(), FailedCas::Drop) {
@@ -200,7 +197,7 @@ fn is_reverted(calls: &[Call<'_>], reads: &[Call<'_>]) -> bool {
     !reads.is_empty() && !reads.iter().any(|read| may_be_last(&updates, read))
 }
 
-fn is_final_read(run: &PackedRun<'_>, from: usize, call: &Call<'_>) -> bool {
+fn is_final_read(run: &Run<'_>, from: usize, call: &Call<'_>) -> bool {
     call.op.is_read() && run.history.operation(call.origin as usize).invoked.index >= from
 }
 
@@ -254,8 +251,7 @@ impl Tally {
             (self.not_sampled, format!("{} more were not read at the end", self.not_sampled)),
         ];
         let limits = limits.into_iter().filter(|(count, _)| *count > 0);
-        Coverage { examined: self.examined, unit: "acknowledged updates".to_owned(), power: None }
-            .with_remarks(limits.map(|(_, limit)| limit))
+        Coverage::new(self.examined, "acknowledged updates").with_remarks(limits.map(|(_, limit)| limit))
     }
 }
 
@@ -317,7 +313,7 @@ fn missing_element<'h>(updates: &[Call<'h>], reads: &[Call<'h>]) -> Result<Loss<
     Ok(missing_elements(updates, reads)?.into_iter().max_by_key(|(gone, _)| gone.ret).map(|(gone, read)| {
         let item = gone.puts().map(Value::to_string).unwrap_or_default();
         let why = format!("{item} of {gone} is gone: the final read ({read}) does not show it");
-        (vec![gone, read], Contradiction { calls: vec![0, 1], why })
+        (vec![gone, read], Contradiction::new(vec![0, 1], why))
     }))
 }
 
@@ -375,7 +371,8 @@ fn replaced_by_nothing<'h>(
         KeyResult::Violated(mut found) => match linearizability::judge_key(updates, budget) {
             // The updates are possible, and the read is not: something that it should show is gone.
             KeyResult::Holds(_) => {
-                found.why = format!("lost write: an update of {} is gone: {}", read.op.key(), found.why);
+                found.why =
+                    found.why.opening_with(format!("lost write: an update of {} is gone: ", read.op.key()));
                 Ok(Some((judged, found)))
             }
             KeyResult::Violated(found) => {

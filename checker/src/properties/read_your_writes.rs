@@ -11,11 +11,11 @@
 use rustc_hash::FxHashMap;
 
 use super::sessions::{SessionIndex, changes, saw};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Key, ProcessId};
 use crate::linearizability::describe;
 use crate::params::Params;
-use crate::verdict::{Budget, Coverage, Verdict};
+use crate::verdict::{Budget, Coverage, Summary, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: super::names::READ_YOUR_WRITES,
@@ -23,11 +23,12 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [read-your-writes]",
     settings: &[],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    shows: Harm::StaleRead,
+    applies: Applies::Usually,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let sessions = match SessionIndex::new(run.history, budget) {
         Ok(sessions) => sessions,
         Err(cause) => return Verdict::Inconclusive(cause),
@@ -49,20 +50,15 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
         examined += 1;
         if sessions.precedes(at, write) {
             let written = sessions.operation(write);
-            let summary = format!(
-                "process {} did {} and later {}, which is older",
-                operation.process.0,
+            let summary = Summary::default().and_process(operation.process).and(format!(
+                " did {} and later {}, which is older",
                 describe(written.op, written.reply()),
                 describe(operation.op, operation.reply())
-            );
+            ));
             let mut shown = vec![write, at];
             shown.extend(sessions.writer(at));
             return sessions.violated(summary, &shown);
         }
     }
-    Verdict::Holds(Coverage {
-        examined,
-        unit: "reads of keys that the client had written".to_owned(),
-        power: None,
-    })
+    Verdict::Holds(Coverage::new(examined, "reads of keys that the client had written"))
 }

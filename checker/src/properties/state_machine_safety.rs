@@ -9,10 +9,12 @@
 //! two applications. Reference: Ongaro & Ousterhout, figure 3.
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Apply, Boot, Snapshot};
+use vocabulary::event::EventKinds;
 
 use super::by_index::ByIndex;
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{PackedTrace, SnapshotState, TraceEventKind, TracedEntry, TracedNode};
 use crate::verdict::{Budget, Verdict};
@@ -22,9 +24,10 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "No two nodes ever apply different entries at one index.",
     example: "checks: [state-machine-safety]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Boot, Apply, Snapshot])),
+    shows: Harm::DivergedState,
+    applies: Applies::Usually,
+    judge,
 };
 
 /// The known facts about the entry that was applied at an index.
@@ -36,7 +39,7 @@ struct Applied {
     position: usize,
 }
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut applied: ByIndex<Applied> = ByIndex::default();
     // The term of the last entry of each node's snapshots. Those of uncommitted entries do no harm until they are used.

@@ -11,9 +11,11 @@
 //! persistent and increases monotonically).
 
 use rustc_hash::FxHashMap;
+use vocabulary::event::EventKind::{Ack, Boot, Fsync, Role, Term, Vote};
+use vocabulary::event::EventKinds;
 
 use super::walk::Walk;
-use super::{PackedRun, PropertyInput, PropertyKind, evidence};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run, evidence};
 use crate::params::Params;
 use crate::trace::{TraceEventKind, TracedNode, TracedRole};
 use crate::verdict::{Budget, Verdict};
@@ -23,9 +25,10 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     summary: "A node's current term never falls, also across restarts.",
     example: "checks: [term-monotonic]",
     settings: &[],
-    needs: PropertyInput::Trace,
-    judge: |run, params, budget| super::judge_trace(run, params, budget, judge),
-    judge_packed: judge,
+    needs: PropertyInput::Trace(EventKinds::of(&[Boot, Role, Term, Vote, Ack, Fsync])),
+    shows: Harm::BrokenRule,
+    applies: Applies::Usually,
+    judge,
 };
 
 /// The highest terms of a node, each with the event.
@@ -38,7 +41,7 @@ struct Seen {
     boot: Option<usize>,
 }
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let trace = run.trace;
     let mut nodes: FxHashMap<TracedNode, Seen> = FxHashMap::default();
     let mut walk = Walk::new(trace, budget);

@@ -4,10 +4,10 @@
 //! stronger level keep the total. Reference: the workload `bank` of Jepsen.
 
 use super::by_key::{answer, items, judge_keys, undecided, violated};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::Value;
 use crate::params::Params;
-use crate::verdict::{Budget, Verdict};
+use crate::verdict::{Budget, Summary, Verdict};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: super::names::TOTAL_BALANCE,
@@ -15,11 +15,12 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [total-balance]",
     settings: &[],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    shows: Harm::WrongAnswer,
+    applies: Applies::WithItsWorkload,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     judge_keys(run, budget, "reads that show a transfer", &|operations| {
         let mut examined = 0;
         for read in operations.iter().filter(|call| call.op.name() == "balances") {
@@ -31,9 +32,10 @@ fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
             if total != 0 {
                 let (bank, amount) = (read.op.key(), total.abs());
                 let change = if total > 0 { "appeared" } else { "vanished" };
-                let summary = format!(
-                    "the balances of the bank {bank} add up to {total}, but transfers keep that total at 0. So an amount of {amount} has {change}"
-                );
+                let summary = Summary::from(format!(
+                    "the balances of the bank {bank} add up to {total}, but transfers keep that total at 0"
+                ))
+                .then(format!("So an amount of {amount} has {change}"));
                 return Err(violated(summary, &[read]));
             }
             // A store that ignores all transfers keeps the total too.

@@ -11,7 +11,7 @@
 use std::collections::BTreeMap;
 
 use super::by_key::{Examined, answer, argument, items, judge_keys, undecided, violated};
-use super::{PackedRun, PropertyInput, PropertyKind};
+use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Operation, Value};
 use crate::params::Params;
 use crate::verdict::{Budget, Verdict};
@@ -22,11 +22,12 @@ pub(super) const KIND: PropertyKind = PropertyKind {
     example: "checks: [watch-order]",
     settings: &[],
     needs: PropertyInput::History,
-    judge: |run, params, budget| super::judge_history(run, params, budget, judge),
-    judge_packed: judge,
+    shows: Harm::WrongAnswer,
+    applies: Applies::WithItsWorkload,
+    judge,
 };
 
-fn judge(run: &PackedRun<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
+fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     judge_keys(run, budget, "events", &judge_key)
 }
 

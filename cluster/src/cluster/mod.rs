@@ -327,7 +327,8 @@ impl Cluster {
             tracing::warn!("TCP keeps its usual timers, so healed links come back late: {error}");
         }
         if pace.speed > 1 {
-            let raw = if cluster.system.capabilities().trace { RawClock::True } else { RawClock::Faster };
+            let raw =
+                if cluster.system.facts().events.has_trace() { RawClock::True } else { RawClock::Faster };
             NodeClock::speed_up(
                 cluster.nodes.iter().filter_map(|node| node.machine.clock()),
                 pace.speed,
@@ -671,15 +672,3 @@ async fn remember_disks(nodes: Arc<[NodeHost]>) {
         nodes.iter().filter_map(|node| node.disk.as_ref()).for_each(FaultyStorage::remember);
     }
 }
-
-#[deprecated(note = "renamed to `ClockSource`")]
-#[doc(hidden)]
-pub use self::ClockSource as Clocks;
-
-#[deprecated(note = "renamed to `DiskFaultScope`")]
-#[doc(hidden)]
-pub use self::DiskFaultScope as Part;
-
-#[deprecated(note = "renamed to `DiskHistory`")]
-#[doc(hidden)]
-pub use self::DiskHistory as Past;

@@ -6,11 +6,12 @@ use std::num::NonZeroU64;
 use std::path::Path;
 
 use checker::history::Recording;
-use checker::properties::names::{COMMIT_ADVANCES, CONVERGES, ISOLATION, LOST_COMMITS, STALE_READ};
-use checker::properties::{self, PropertyInput};
+use checker::properties::names::{CONVERGES, ISOLATION, LOST_COMMITS, STALE_READ};
+use checker::properties::{self, Harm};
 use checker::verdict::Verdict as CheckVerdict;
 use judge::{Check, Covered, Item, Judgement, NODES_STAY_UP, RECOVERS, Recovery, Required};
 use nemesis::target::Effect;
+use rundir::exits::ExitExcuse;
 use rundir::{Nanos, Phase, RunRecord, StepAction, StepRecord, StepStatus};
 use suite::scenario::{FAULT, HEALED, MAJORITY_ALONE, NO_EFFECT};
 use suite::{Bilingual, ProgressKind};
@@ -22,10 +23,6 @@ use crate::isolation::IsolationReport;
 use crate::nodes;
 use crate::service::{FaultTimes, ObservedOutage};
 use judge::NotTested;
-
-/// The checks that only relay a store's own complaints. A store may rightly complain about the very error
-/// that was injected.
-const COMPLAINTS: [&str; 2] = ["assertions", "never"];
 
 #[derive(Clone, Debug)]
 pub(crate) struct Observation {
@@ -131,7 +128,7 @@ impl Observation {
             stale_before_fault_ms: early_ages.max().map(|age| age / NS_PER_MS),
             has_unexplained_failure: is_violated(judgement, NODES_STAY_UP)
                 || recorded.record.as_ref().is_some_and(|record| {
-                    !record.refused_starts.is_empty()
+                    record.excused_exits(ExitExcuse::RefusedStart).next().is_some()
                         || (record.has_recovered() && is_violated(judgement, RECOVERS))
                 }),
             is_node_in_doubt: recorded
@@ -147,8 +144,10 @@ impl Observation {
             labels,
             ..Self::empty(covered.map_err(|omission| late.unwrap_or(omission.reason)))
         };
-        let is_complaint =
-            |observed: &mut ObservedViolation| COMPLAINTS.contains(&observed.violation.check.as_str());
+        // A store may rightly complain about the very error that was injected.
+        let is_complaint = |observed: &mut ObservedViolation| {
+            matches!(observed.violation.harm(), Harm::LoggedError | Harm::FailedAssertion)
+        };
         let complaints = observation.violations.extract_if(.., is_complaint);
         observation.complaints = complaints.map(|observed| observed.violation).collect();
         if let Some(window) = window {
@@ -225,7 +224,7 @@ fn end_of_clients(judgement: &Judgement) -> Nanos {
 }
 
 fn is_of_history(check: &Check) -> bool {
-    properties::find(&check.name).is_some_and(|kind| kind.needs != PropertyInput::Trace)
+    properties::find(&check.name).is_some_and(|kind| !kind.needs.is_trace())
 }
 
 fn violation(
@@ -235,7 +234,7 @@ fn violation(
     page: &Path,
 ) -> Option<ObservedViolation> {
     let CheckVerdict::Violated(found) = &check.verdict else { return None };
-    if [RECOVERS, NODES_STAY_UP, COMMIT_ADVANCES].contains(&check.name.as_str()) {
+    if matches!(check.harm(), Harm::ClusterDown | Harm::NodeDown | Harm::StuckNode) {
         return None;
     }
     let complete = judge::first_violation(std::slice::from_ref(check));
@@ -290,7 +289,8 @@ fn no_fault(judgement: &Judgement, unsynced: Option<&UnsyncedWrites>) -> Option<
 
 /// Whether the run ended in its first start, because the cluster did not form or a node exited.
 fn has_failed_to_start(judgement: &Judgement) -> bool {
-    let has_trouble = |record: &RunRecord| record.unformed.is_some() || !record.unexpected_exits.is_empty();
+    let has_trouble =
+        |record: &RunRecord| record.unformed.is_some() || record.first_unexpected_exit().is_some();
     labelled(judgement, FAULT).next().is_none() && judgement.recorded.record.as_ref().is_some_and(has_trouble)
 }
 
@@ -319,14 +319,14 @@ fn numbers(
     });
     let has_diverged = anomalies.is_some_and(|anomalies| anomalies.diverged_keys > 0);
     let lost_writes = lost_writes(judgement, anomalies).filter(|lost| *lost > 0 || !has_diverged);
+    let forbids_loss = |check: &Check| {
+        check.is_violated() && matches!(check.harm(), Harm::LostWrite | Harm::DivergedReplicas)
+    };
     let mut numbers = Numbers {
         checked_writes: anomalies.map_or(0, |anomalies| anomalies.checked_updates),
         lost_writes,
         has_diverged,
-        is_loss_allowed: lost_writes > Some(0)
-            && [LOST_COMMITS, CONVERGES]
-                .iter()
-                .all(|name| check(judgement, name).is_none_or(|check| !check.is_violated())),
+        is_loss_allowed: lost_writes > Some(0) && !judgement.judged.checks.iter().any(forbids_loss),
         missed_writes: anomalies.and_then(|anomalies| NonZeroU64::new(anomalies.missed_updates)),
         fault_ms: (window.until - window.from) / NS_PER_MS,
         leader_changes: recorded.record.as_ref().and_then(|record| leader_changes(record, window)),

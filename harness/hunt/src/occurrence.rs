@@ -1,14 +1,11 @@
 //! The occurrences of findings in one run.
 
-use checker::verdict::Verdict;
-use judge::{Check, Required};
+use checker::verdict::{LeaseViolation, Verdict, ViolationKind};
+use judge::{Check, Required, harm_of};
 use nemesis::traits::FaultClass;
 use util::files::shown;
 
-use super::cause::{
-    Anomaly, Cause, DAMAGE_CHECKS, FailedRun, is_read_check, rests_on_unconfirmed_outage, symptom_of,
-    violated_checks,
-};
+use super::cause::{Anomaly, Cause, FailedRun, rests_on_unconfirmed_outage, symptom_of, violated_checks};
 use super::finding::Finding;
 use super::severity::Severity;
 use super::true_speed::{TrueSpeed, is_refusal_of_own_files};
@@ -29,10 +26,7 @@ impl FailedRun<'_> {
         };
         let (mut rest, mut all) = (violated_checks(self.judged), Vec::new());
         while let Some(&worst) = rest.first() {
-            let is_down = matches!(
-                Severity::of(worst, &self.judged.directory),
-                Severity::ClusterDown | Severity::NodeDown
-            );
+            let is_down = matches!(Severity::of(worst.harm()), Severity::ClusterDown | Severity::NodeDown);
             let belongs = |check: &mut &Check| {
                 is_down
                     || symptom_of(&check.name) == symptom_of(&worst.name)
@@ -55,6 +49,7 @@ impl FailedRun<'_> {
         let finding = Finding {
             required: Some(Required::from_violations(&violated, self.judged, &spans, until)),
             violated: violated.iter().filter_map(|check| sentence(check)).collect(),
+            lease: violated.iter().find_map(|check| lease_violation(check)),
             seed: self.plan.seed,
             after_seconds,
             directory: shown(&self.judged.directory),
@@ -65,11 +60,11 @@ impl FailedRun<'_> {
         let later_loss = self.later_loss(&violated, &causes[0]);
         let mut all: Vec<Finding> =
             causes.into_iter().map(|cause| Finding { cause: Some(cause), ..finding.clone() }).collect();
-        let exits = &self.record.unexpected_exits;
+        let exits = Vec::from_iter(self.record.unexpected_exits());
         // The speed cannot make a node refuse its own files, so such a crash needs no runs at 1x.
         if all[0].main_check() == Some(judge::NODES_STAY_UP)
             && !exits.is_empty()
-            && exits.iter().all(is_refusal_of_own_files)
+            && exits.into_iter().all(is_refusal_of_own_files)
         {
             for occurrence in all.iter_mut() {
                 occurrence.true_speed = None;
@@ -106,8 +101,8 @@ impl Finding {
 
     /// Makes a lost write independent of the wrong reads in its run, which may have another cause. Its suite then checks only the loss.
     fn leave_out_reads(&mut self) {
-        if self.violated.iter().any(|(check, _)| DAMAGE_CHECKS.iter().any(|(name, _)| name == check)) {
-            self.violated.retain(|(check, _)| !is_read_check(check));
+        if self.violated.iter().any(|(check, _)| Anomaly::lasting(harm_of(check)).is_some()) {
+            self.violated.retain(|(check, _)| !harm_of(check).may_be_stale_read());
         }
     }
 }
@@ -117,4 +112,9 @@ fn sentence(check: &Check) -> Option<(String, String)> {
         Verdict::Violated(found) => Some((check.name.clone(), found.summary.clone())),
         _ => None,
     }
+}
+
+fn lease_violation(check: &Check) -> Option<LeaseViolation> {
+    let Verdict::Violated(found) = &check.verdict else { return None };
+    if let ViolationKind::Lease { violation } = found.kind { Some(violation) } else { None }
 }

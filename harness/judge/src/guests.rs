@@ -5,9 +5,9 @@
 use std::collections::HashSet;
 
 use checker::history::{Key, Op, Recording, Reply, Value, visible};
-use checker::properties::names::{LINEARIZABLE, LOST_COMMITS, READ_AFTER_WRITE};
-use checker::properties::{self, PropertyInput};
-use checker::verdict::{Cause, Coverage, Evidence, Verdict, counted};
+use checker::properties::names::LOST_COMMITS;
+use checker::properties::{self, Harm};
+use checker::verdict::{Actor, Cause, Coverage, Evidence, Verdict, counted};
 use rundir::guests::{CommandRecord, GuestRecord};
 use suite::Suite;
 
@@ -26,9 +26,7 @@ pub(super) fn amend(suite: &Suite, recorded: &RecordedRun, checks: &mut Vec<Chec
     if guests.failed_steps > 0 {
         remarks.push(format!("{} of the session did not come about", counted(guests.failed_steps, "steps")));
     }
-    if guests.own_calls > 0
-        && checks.iter().any(|check| [LINEARIZABLE, READ_AFTER_WRITE].contains(&check.name.as_str()))
-    {
+    if guests.own_calls > 0 && checks.iter().any(|check| check.harm() == Harm::WrongValue) {
         // The client of the store file may spell keys and values otherwise, so it does not read those of a guest.
         let is_unread = |check: &mut Check| {
             check.name == LOST_COMMITS
@@ -60,7 +58,7 @@ pub(super) fn amend(suite: &Suite, recorded: &RecordedRun, checks: &mut Vec<Chec
 /// A program may write without recording it. If a read shows that, the history is incomplete and proves nothing.
 fn doubt(guests: &GuestRecord, history: &Recording, checks: &mut [Check]) -> Option<String> {
     let is_of_history =
-        |check: &Check| properties::find(&check.name).is_some_and(|kind| kind.needs != PropertyInput::Trace);
+        |check: &Check| properties::find(&check.name).is_some_and(|kind| !kind.needs.is_trace());
     let doubtful: Vec<&mut Check> =
         checks.iter_mut().filter(|check| check.is_violated() && is_of_history(check)).collect();
     if doubtful.is_empty() {
@@ -111,14 +109,11 @@ fn verdict(CommandRecord { text, ended }: &CommandRecord) -> Verdict {
     let text = visible(text);
     match *ended {
         None => undecided(format!("`{text}` did not come to its end")),
-        Some((_, 0)) => Verdict::Holds(Coverage { examined: 1, unit: "exit code".to_owned(), power: None }),
+        Some((_, 0)) => Verdict::Holds(Coverage::new(1, "exit code")),
         Some((at, code)) => {
             let what = format!("exited with code {code}");
             let summary = format!("`{text}` {what}");
-            violated(
-                summary,
-                vec![Evidence { start: at, end: Some(at), who: "your command".to_owned(), what }],
-            )
+            violated(summary, vec![Evidence::event(at, Actor::other("your command"), what)])
         }
     }
 }

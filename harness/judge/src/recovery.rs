@@ -9,7 +9,8 @@ mod absent_nodes;
 use std::collections::BTreeSet;
 
 use checker::history::{Recording, visible};
-use checker::verdict::{Coverage, Evidence, Verdict};
+use checker::verdict::{Actor, Coverage, Evidence, Summary, Verdict};
+use rundir::exits::ExitExcuse;
 use rundir::plan::Plan;
 use rundir::{
     CrashPointHitRecord, EndRecord, Intervention, Nanos, Outage, OutageEnd, RunRecord, Silence, SilentNode,
@@ -51,7 +52,7 @@ impl Recovery {
     /// `None` if the run does not show it: it was cut short, the host was too busy, the cluster came back after the final reads, or
     /// what was measured neither clears nor accuses a node.
     pub fn of(record: &RunRecord) -> Option<Self> {
-        let has_exit = record.exits().next().is_some();
+        let has_exit = !record.own_exits().is_empty();
         let is_absent = |node: &SilentNode| !node.restart.is_some_and(|restart| restart.has_helped);
         let is_restarted =
             |node| record.silent.iter().any(|silent| silent.node == node && silent.restart.is_some());
@@ -138,9 +139,7 @@ fn after_healing(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, heal
         return undecided(format!("the cluster needed its `repair`, although {doubt}"));
     }
     // The exit of a node may be reported only after the node was found to be down.
-    let has_not_crashed = |silent: &&SilentNode| {
-        record.unexpected_exits.iter().all(|exit| exit.node != silent.node.to_string())
-    };
+    let has_not_crashed = |silent: &&SilentNode| !record.has_crashed(silent.node);
     let absent = Vec::from_iter(record.silent_nodes(Silence::Confirmed).filter(has_not_crashed));
     if !absent.is_empty() {
         return match busy_host(suite, record) {
@@ -163,7 +162,7 @@ fn after_healing(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, heal
         Some(silent) => {
             undecided(format!("the run ended while it was waiting for {} to come back", silent.node))
         }
-        None => Verdict::Holds(Coverage { examined: 1, unit: "recovery".to_owned(), power: None }),
+        None => Verdict::Holds(Coverage::new(1, "recovery")),
     }
 }
 
@@ -189,16 +188,16 @@ fn of_outage(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, healed: 
             seconds(waited_ns)
         ));
     }
-    let repair = if record.repair().is_some() { ". The `repair` of the store file did not help" } else { "" };
-    let remedies = format!("{repair}{}", record.outage.map(what_helped).unwrap_or_default());
+    let repair = record.repair().map(|_| "The `repair` of the store file did not help".to_owned());
+    let remedies = Vec::from_iter(repair.into_iter().chain(record.outage.map(what_helped)));
     let Some(error) = &record.read_outage else {
         return not_recovered(suite, healed, &recorded.history, &remedies);
     };
-    let summary = format!(
-        "no read was answered after everything was healed, although writes were acknowledged{remedies}"
-    );
+    let summary =
+        Summary::from("no read was answered after everything was healed, although writes were acknowledged")
+            .then_all(remedies);
     if !is_outage_confirmed(record) {
-        return undecided(summary);
+        return undecided(summary.to_string());
     }
     let what = format!("read without success: {}", excerpt(error));
     violated(
@@ -206,7 +205,8 @@ fn of_outage(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, healed: 
         vec![Evidence {
             start: healed,
             end: Some(recorded.history.end()),
-            who: "all clients".to_owned(),
+            actor: Actor::other("all clients"),
+            call: None,
             what,
         }],
     )
@@ -250,7 +250,7 @@ fn excuse_for_outage(suite: &Suite, record: &RunRecord) -> Option<String> {
     // A node may also refuse without exiting. The others can be expected to go on only if they are a majority.
     let lacks_majority = 2 * record.damaged.len() >= usize::from(suite.system.nodes);
     if expected(RECOVERS, suite) != Expected::Holds
-        || (record.exits_after_damage.is_empty() && !lacks_majority)
+        || (record.excused_exits(ExitExcuse::Damage).next().is_none() && !lacks_majority)
     {
         return None;
     }
@@ -264,13 +264,17 @@ fn excuse_for_outage(suite: &Suite, record: &RunRecord) -> Option<String> {
 
 fn evidence_of_hit(hit: &CrashPointHitRecord) -> Evidence {
     let what = format!("{} {} `{}`", hit.how.event(&hit.point), hit.side.word(), visible(&hit.point));
-    Evidence { start: hit.at, end: Some(hit.at), who: stores::ids::list(&hit.nodes), what }
+    let actor = match &hit.nodes[..] {
+        [only] => Actor::node(only),
+        several => Actor::other(stores::ids::list(several)),
+    };
+    Evidence::event(hit.at, actor, what)
 }
 
 /// No write was acknowledged after everything was healed. That says something only if one was tried once the cluster had
 /// had time to elect a leader: a slow workload may not write in so short a time, and its clients may still be waiting
 /// for what they asked before. `remedies` are the sentences on what was tried afterwards.
-pub(super) fn not_recovered(suite: &Suite, healed: u64, history: &Recording, remedies: &str) -> Verdict {
+pub(super) fn not_recovered(suite: &Suite, healed: u64, history: &Recording, remedies: &[String]) -> Verdict {
     let from = healed.saturating_add(suite.quiesce_ns / 2);
     let late = history.operations().skip(history.since(from));
     let tried = late.filter(|call| workloads::is_write(call.op) && !is_between_final_reads(call.op)).count();
@@ -291,11 +295,12 @@ pub(super) fn not_recovered(suite: &Suite, healed: u64, history: &Recording, rem
         ),
     };
     violated(
-        summary + remedies,
+        Summary::from(summary).then_all(remedies),
         vec![Evidence {
             start: healed,
             end: Some(healed.saturating_add(suite.quiesce_ns)),
-            who: "all clients".to_owned(),
+            actor: Actor::other("all clients"),
+            call: None,
             what: "wrote without success".to_owned(),
         }],
     )
@@ -307,17 +312,17 @@ fn what_helped(Outage { waited_ns, end }: Outage) -> String {
     let waited = seconds(waited_ns);
     match end {
         OutageEnd::Waiting if waited_ns < AT_ONCE_NS => {
-            ". Waiting helped as soon as the clients had stopped, so their calls may have \
+            "Waiting helped as soon as the clients had stopped, so their calls may have \
             overloaded the store. If your store may take this long, raise `recovery` or `quiesce`"
                 .to_owned()
         }
         OutageEnd::Waiting => format!(
-            ". Waiting helped, after {waited} more. If your store may take this long, raise `recovery` or `quiesce`"
+            "Waiting helped, after {waited} more. If your store may take this long, raise `recovery` or `quiesce`"
         ),
-        OutageEnd::NotWaiting => format!(". Waiting {waited} more did not help"),
-        OutageEnd::Restart => format!(". Waiting {waited} more did not help, but a restart of all nodes did"),
+        OutageEnd::NotWaiting => format!("Waiting {waited} more did not help"),
+        OutageEnd::Restart => format!("Waiting {waited} more did not help, but a restart of all nodes did"),
         OutageEnd::Nothing => {
-            format!(". Neither waiting {waited} more nor a restart of all nodes from their files helped")
+            format!("Neither waiting {waited} more nor a restart of all nodes from their files helped")
         }
     }
 }
@@ -339,7 +344,7 @@ pub(super) fn remarks(plan: &Plan, recorded: &RecordedRun) -> Vec<String> {
                 "`repair` was not run, because it is only for an outage after {}. Its key `after` can name other causes",
                 causes.join(" or ")
             ));
-        } else if facts.stated_port.is_some() && record.restarts >= Some(suite.system.nodes.into()) {
+        } else if facts.has_store_file && record.restarts >= Some(suite.system.nodes.into()) {
             remarks.push("if an operator has to bootstrap your store after all nodes were down, name that step under `repair` in the store file".to_owned());
         }
     }

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use checker::history::visible;
 use checker::properties;
 use checker::properties::names::COMMIT_ADVANCES;
-use checker::verdict::{Coverage, Evidence, Verdict};
+use checker::verdict::{Actor, Coverage, Evidence, Verdict};
 use events::checks::{evidence, is_forbidden};
 use events::reported::{Report, Reported};
 use rundir::layout::RunDir;
@@ -19,6 +19,7 @@ use stores::system::StoreFacts;
 use suite::{CheckUse, Suite};
 
 use super::evidence::{RecordedRun, lines};
+use super::limitations::{self, Effect, Unseen};
 use super::{undecided, violated};
 
 /// How many lines are shown as evidence, and how many kinds of line get a remark.
@@ -60,7 +61,7 @@ pub(super) fn verdict(
 }
 
 fn holds(examined: u64, unit: &str) -> Verdict {
-    Verdict::Holds(Coverage { examined, unit: unit.to_owned(), power: None })
+    Verdict::Holds(Coverage::new(examined, unit))
 }
 
 fn never(dir: &RunDir, recorded: &RecordedRun) -> Verdict {
@@ -68,7 +69,7 @@ fn never(dir: &RunDir, recorded: &RecordedRun) -> Verdict {
         reports(dir).filter(is_forbidden).take(SHOWN_MAX).map(|report| evidence(&report)).collect();
     match found.first() {
         Some(first) => {
-            violated(format!("{} printed a line that its store file lists under `never`", first.who), found)
+            violated(format!("{} printed a line that its store file lists under `never`", first.actor), found)
         }
         None => match skipped_lines(recorded) {
             Some(why) => undecided(why),
@@ -79,10 +80,7 @@ fn never(dir: &RunDir, recorded: &RecordedRun) -> Verdict {
 
 /// Says how much of the logs nobody has judged.
 pub(super) fn skipped_lines(recorded: &RecordedRun) -> Option<String> {
-    let megabytes = recorded.record.as_ref()?.skipped_log_bytes?.div_ceil(1_000_000);
-    Some(format!(
-        "the nodes wrote their logs faster than raftcheck can read them, so it skipped {megabytes} MB. Lower their log level"
-    ))
+    limitations::reason(recorded.record.as_ref()?, Effect::Hides(Unseen::LogLines))
 }
 
 fn commit_advances(record: Option<&RunRecord>) -> Verdict {
@@ -97,7 +95,8 @@ fn commit_advances(record: Option<&RunRecord>) -> Verdict {
     let item = |standing: &rundir::StandingNode| Evidence {
         start: *from,
         end: Some(*until),
-        who: standing.node.to_string(),
+        actor: Actor::node(standing.node),
+        call: None,
         what: format!(
             "reports the commit index {} all the time, while its group goes on to {}",
             standing.index, standing.highest
@@ -125,7 +124,7 @@ impl Trouble {
         let cause = if self.is_excused { ", perhaps because of a fault" } else { "" };
         format!(
             "{} logged at {:.1} s{cause}{more}: {}",
-            self.first.who,
+            self.first.actor,
             self.first.start as f64 / 1e9,
             self.text
         )

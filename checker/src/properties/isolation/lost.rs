@@ -6,12 +6,12 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use crate::properties::PackedRun;
+use crate::properties::Run;
 use crate::properties::by_key::{undecided, violated};
 use crate::transactions::{
     Consistency, Element, Fate, Isolation, MicroOp, Objects, Transaction, Transactions,
 };
-use crate::verdict::{Coverage, Verdict, counted};
+use crate::verdict::{Coverage, Summary, Verdict, counted};
 
 /// The time by which the keys of one node may be out of step, as those of several shards are.
 const SKEW_NS: u64 = 250_000_000;
@@ -49,17 +49,13 @@ impl Kept {
         if self.unread == self.all {
             return undecided("no committed update was read at the end".to_owned());
         }
-        Verdict::Holds(self.qualify(Coverage {
-            examined: self.all,
-            unit: "committed updates".to_owned(),
-            power: None,
-        }))
+        Verdict::Holds(self.qualify(Coverage::new(self.all, "committed updates")))
     }
 }
 
 /// Compares the commits with the final reads. The error is the violation.
 pub(super) fn judge(
-    run: &PackedRun<'_>,
+    run: &Run<'_>,
     all: &Transactions,
     objects: Objects,
     level: Isolation,
@@ -87,11 +83,11 @@ pub(super) fn judge(
     let Some(&(writer, element, reader)) = lost.first() else { return Ok(kept) };
     let (key, value) = &all.elements[element.0 as usize];
     let verb = if objects == Objects::Lists { "appended" } else { "wrote" };
-    let summary = format!(
-        "lost commit: a committed transaction {verb} {value} to key {}, and no final read shows it. The store lost at least {}",
+    let summary = Summary::from(format!(
+        "lost commit: a committed transaction {verb} {value} to key {}, and no final read shows it",
         all.keys[*key as usize],
-        counted(lost.len() as u64, "committed updates")
-    );
+    ))
+    .then(format!("The store lost at least {}", counted(lost.len() as u64, "committed updates")));
     Err(violated(summary, &[&run.history.operation(writer), &run.history.operation(reader)]))
 }
 
@@ -125,7 +121,7 @@ struct Commits<'r> {
 }
 
 impl<'r> Commits<'r> {
-    fn new(run: &PackedRun<'r>, all: &'r Transactions, objects: Objects, level: Isolation) -> Self {
+    fn new(run: &Run<'r>, all: &'r Transactions, objects: Objects, level: Isolation) -> Self {
         let mut writers = vec![None; all.elements.len()];
         for (number, transaction) in all.list.iter().enumerate() {
             updates(transaction).for_each(|element| writers[element.0 as usize] = Some(number));
@@ -143,7 +139,7 @@ impl<'r> Commits<'r> {
             left: FxHashSet::default(),
         };
         let from = run.final_reads_from.unwrap_or(usize::MAX);
-        reads(all).filter(|read| all.list[read.by].invoked >= from).for_each(|read| commits.note_final(read));
+        reads(all).filter(|read| all.list[read.by].call() >= from).for_each(|read| commits.note_final(read));
         commits.lagging = commits.lagging_nodes();
         commits.left = commits.nodes_that_left();
         commits

@@ -2,7 +2,7 @@
 
 use super::*;
 use crate::history::{Event, EventBody, History, Op, Outcome, ProcessId, Recording};
-use crate::trace::PackedTrace;
+use crate::properties::Disturbances;
 
 const MS: u64 = 1_000_000;
 
@@ -53,8 +53,8 @@ fn judged_at(nodes: &[&str], calls: &[Call], params: &Params, disturbances: &Dis
     }
     events.sort_by_key(|event| event.time);
     let history = Recording::new(History { events }).unwrap();
-    let run = PackedRun { history: &history, final_reads_from: None, trace: &PackedTrace::default() };
-    judge_leases(&run, params, disturbances, &Budget { expired: &|| false, memory_bytes: 1 << 20 })
+    let run = Run { disturbances, ..Run::of_history(&history, None) };
+    judge_leases(&run, params, &Budget { expired: &|| false, memory_bytes: 1 << 20 })
 }
 
 fn violation_with(calls: &[Call], params: &Params, disturbances: &Disturbances) -> Option<String> {
@@ -77,6 +77,15 @@ fn a_lease_that_is_gone_within_its_ttl_has_expired_early() {
     assert!(found.contains("a renewal found no lease only 0.50 s after its last renewal"), "{found}");
     let found = violation(&[grant(0..10), read(490..500, Value::Nil)]).unwrap();
     assert!(found.contains("a read found no key only 0.50 s after its grant"), "{found}");
+}
+
+#[test]
+fn a_violation_has_the_broken_promise_and_its_calls() {
+    let calls = [grant(0..10), read(490..500, Value::Nil)];
+    let verdict = judged_with(&calls, &Params::default(), &Disturbances::default()).verdict;
+    let Verdict::Violated(found) = verdict else { panic!("{verdict:?}") };
+    assert_eq!(found.kind, ViolationKind::Lease { violation: LeaseViolation::ExpiredEarly });
+    assert_eq!(Vec::from_iter(found.evidence.iter().map(|item| item.call)), [Some(0), Some(2)]);
 }
 
 #[test]

@@ -2,9 +2,9 @@
 
 use super::*;
 
-fn unit(verdict: &Verdict) -> &str {
+fn unit(verdict: &Verdict) -> String {
     let Verdict::Holds(coverage) = verdict else { panic!("{verdict:?}") };
-    &coverage.unit
+    [std::slice::from_ref(&coverage.unit), &coverage.remarks].concat().join("; ")
 }
 
 const TWO_WRITES: &str = "1 invoke write r 1\n1 ok\n1 invoke write r 2\n1 ok";
@@ -159,7 +159,7 @@ fn nodes_that_commit_by_themselves_need_not_agree() {
 fn anomalies(lines: &str) -> Anomalies {
     let (history, final_reads_from) = history(lines);
     let recording = Recording::new(history).unwrap();
-    let run = PackedRun { history: &recording, final_reads_from, trace: &PackedTrace::default() };
+    let run = Run::of_history(&recording, final_reads_from);
     count_anomalies(&run, &BUDGET).unwrap()
 }
 

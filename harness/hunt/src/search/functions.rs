@@ -76,7 +76,7 @@ fn covered_file(search: &Search<'_>) -> Option<TempPath> {
 }
 
 fn is_in_doubt(judged: &Judged) -> bool {
-    run_files::record(judged).is_some_and(|record| record.breakpoint_doubt.is_some())
+    run_files::record(judged).is_some_and(|record| judge::blames_breakpoints(&record))
 }
 
 /// Whether a run has failed in a way that a breakpoint could explain.
@@ -85,7 +85,7 @@ fn have_nodes_failed(judged: &Judged) -> bool {
     let mut violated = judged.checks.iter().filter(|check| check.is_unexpected());
     judged.exit == Exit::Usage
         || is_in_doubt(judged)
-        || violated.any(|check| Severity::of(check, &judged.directory) != Severity::WrongAnswer)
+        || violated.any(|check| Severity::of(check.harm()) != Severity::WrongAnswer)
 }
 
 impl Hunt<'_> {

@@ -4,8 +4,9 @@
 //! node's trace are whole.
 
 use checker::trace::{SnapshotState, Trace, TracedNode};
-use checker::verdict::{Evidence, Verdict};
+use checker::verdict::{Actor, Evidence, Verdict};
 use events::{Followed, Happening};
+use rundir::exits::ExitExcuse;
 use script::model::Script;
 use stores::system::Role;
 use suite::{Behaviour, ClaimedEvent, When};
@@ -57,7 +58,8 @@ pub(super) fn judge(
             let evidence = Evidence {
                 start: first.at,
                 end: Some(first.at),
-                who: first.node.clone(),
+                actor: Actor::node(&first.node),
+                call: None,
                 what: first.what.clone(),
             };
             Ok(violated(format!("{} {}, which it was never to do", first.node, first.what), vec![evidence]))
@@ -84,7 +86,7 @@ pub(super) fn judge(
 fn nothing(recorded: &RecordedRun) -> Evidence {
     let end = recorded.trace.events.last().map(|event| event.time);
     let what = format!("{} events, none of them meant", recorded.trace_events);
-    Evidence { start: 0, end, who: "all nodes".to_owned(), what }
+    Evidence::period(0, end, Actor::other("all nodes"), what)
 }
 
 /// An event that a claim may mean.
@@ -97,7 +99,7 @@ struct Seen {
 
 fn exits(recorded: &RecordedRun) -> Result<Vec<Seen>, String> {
     let record = recorded.record.as_ref().ok_or("the run ended without a record of the nodes that exited")?;
-    let seen = record.unexpected_exits.iter().chain(&record.exits_after_damage).map(|exit| Seen {
+    let seen = record.unexpected_exits().chain(record.excused_exits(ExitExcuse::Damage)).map(|exit| Seen {
         at: exit.at,
         node: exit.node.clone(),
         term: None,

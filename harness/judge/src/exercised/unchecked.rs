@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::{Outcome, visible};
 use checker::params::Param;
+use checker::properties;
 use checker::properties::names::{CONVERGES, ISOLATION, LEASE_EXPIRY, LINEARIZABLE, LOG_ORDER};
-use checker::properties::{self, PropertyInput};
 use checker::verdict::Verdict;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
@@ -19,10 +19,10 @@ use suite::{CheckUse, Expect, Language, Suite};
 use util::exit::Exit;
 
 use super::clients::is_observation;
-use super::vacuity::{possibly_unreached_data, unknown_reach};
 use super::{Exercised, Item, NotTested, Omission};
 use crate::evidence::RecordedRun;
 use crate::judged::{Check, Judged};
+use crate::limitations::{self, Effect, Unseen};
 use crate::{RECOVERS, Resource, leases, recovery, reported};
 
 /// Faults alone can keep a few calls of a function from succeeding.
@@ -61,12 +61,10 @@ pub(crate) fn omissions(
 
 /// What the recorder itself could not find out: whether a node came back, and whether the disk faults reached all data.
 pub(crate) fn of_record(suite: &Suite, record: &RunRecord) -> Vec<Omission> {
-    let gaps = [
-        (Item::PartOfCheck(RECOVERS.to_owned()), recovery::unexplained_refusals(suite, record)),
-        (Item::DiskData, unknown_reach(record).map(str::to_owned)),
-        (Item::DiskData, possibly_unreached_data(record)),
-    ];
-    gaps.into_iter().filter_map(|(item, why)| Some(Omission::unjudged(item, why?))).collect()
+    let of_nodes = recovery::unexplained_refusals(suite, record)
+        .map(|why| Omission::unjudged(Item::PartOfCheck(RECOVERS.to_owned()), why));
+    let of_data = limitations::reasons(record, Effect::Hides(Unseen::Data));
+    of_nodes.into_iter().chain(of_data.map(|why| Omission::unjudged(Item::DiskData, why))).collect()
 }
 
 /// What keeps the verdicts of a judged run from being evidence.
@@ -265,7 +263,7 @@ pub(crate) fn vacuity(
 fn why_idle(check: &Check, recorded: &RecordedRun) -> Option<String> {
     let Verdict::Holds(coverage) = &check.verdict else { return None };
     if coverage.examined == 0 {
-        return Some(format!("`{}` had no {}", check.name, coverage.bare_unit()));
+        return Some(format!("`{}` had no {}", check.name, coverage.unit));
     }
     (check.name == LINEARIZABLE && !recorded.history.operations().any(|call| is_observation(&call)))
         .then(|| "no read was answered, so `linearizable` had nothing to compare".to_owned())
@@ -289,7 +287,7 @@ fn idle_history_checks(suite: &Suite, recorded: &RecordedRun, checks: &[Check]) 
         return None;
     }
     let is_of_history =
-        |check: &&Check| properties::find(&check.name).is_some_and(|kind| kind.needs != PropertyInput::Trace);
+        |check: &&Check| properties::find(&check.name).is_some_and(|kind| !kind.needs.is_trace());
     // One check that had something to judge is enough, so it makes the whole result `None`.
     let reasons: Vec<String> =
         checks.iter().filter(is_of_history).map(|check| why_idle(check, recorded)).collect::<Option<_>>()?;
@@ -324,8 +322,7 @@ mod tests {
     }
 
     fn held(name: &str, examined: u64) -> Check {
-        let verdict =
-            Verdict::Holds(checker::verdict::Coverage { examined, unit: "calls".to_owned(), power: None });
+        let verdict = Verdict::Holds(checker::verdict::Coverage::new(examined, "calls"));
         Check::new(name, Expected::Holds, verdict)
     }
 

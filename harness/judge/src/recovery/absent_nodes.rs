@@ -3,7 +3,7 @@
 //! Invariant: a node is accused only if it is down, is not ready, or has failed a measurement with a control. A refusal that its role
 //! may explain is undecided.
 
-use checker::verdict::{Evidence, Verdict};
+use checker::verdict::{Actor, Evidence, Summary, Verdict};
 use rundir::plan::Plan;
 use rundir::roster::{MemberState, Roster};
 use rundir::{Absence, Nanos, RunRecord, Silence, SilentNode};
@@ -36,18 +36,20 @@ pub(super) fn verdict(suite: &Suite, record: &RunRecord, absent: &[&SilentNode],
         return undecided(doubt(absent[0], &facts, record));
     }
     let waited = seconds(proven.iter().map(|silent| silent.after_ns).min().unwrap_or(0));
-    let mut summary = format!(
+    let mut summary = Summary::from(format!(
         "{} did not recover in the {waited} after everything was healed",
         list(&Vec::from_iter(proven.iter().map(|silent| silent.node)))
-    );
+    ));
     if proven.iter().any(|silent| silent.restart.is_none_or(|restart| restart.is_running)) {
-        summary.push_str(". If a node of your store may take this long, raise `recovery` or `quiesce`");
-        summary.push_str(hint(&facts, record, &proven));
+        summary = summary
+            .then("If a node of your store may take this long, raise `recovery` or `quiesce`")
+            .and(hint(&facts, record, &proven));
     }
     let evidence = |silent: &&SilentNode| Evidence {
         start: healed,
         end: Some(healed.saturating_add(silent.after_ns)),
-        who: silent.node.to_string(),
+        actor: Actor::node(silent.node),
+        call: None,
         what: format!("did not serve: {}", state_of(silent)),
     };
     violated(summary, proven.iter().map(evidence).collect())
@@ -56,7 +58,7 @@ pub(super) fn verdict(suite: &Suite, record: &RunRecord, absent: &[&SilentNode],
 /// The sentence on the key with which a store file can say that these nodes are right.
 fn hint(facts: &StoreFacts, record: &RunRecord, absent: &[&SilentNode]) -> &'static str {
     let has_list = record.roster.as_ref().is_some_and(Roster::has_list);
-    if facts.stated_port.is_none() {
+    if !facts.has_store_file {
         ""
     } else if absent.iter().any(|silent| matches!(silent.absence, Some(Absence::NotInMajority { .. }))) {
         ". If the node is not meant to count for a majority, mark it with `learner` under `membership`"

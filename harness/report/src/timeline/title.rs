@@ -1,14 +1,13 @@
 //! What happened in a run, in one short sentence.
 
 use checker::verdict::Counterexample;
-use judge::proof::{DamagedValue, MissedUpdate};
 use judge::{Check, Judgement};
 
 use super::message;
 
 pub(super) fn of_violation(check: &Check, found: &Counterexample, judgement: &Judgement) -> String {
     let recorded = &judgement.recorded;
-    let exit = recorded.record.as_ref().and_then(|record| record.unexpected_exits.first());
+    let exit = recorded.record.as_ref().and_then(|record| record.first_unexpected_exit());
     if check.name == judge::NODES_STAY_UP
         && let Some(exit) = exit
     {
@@ -19,13 +18,7 @@ pub(super) fn of_violation(check: &Check, found: &Counterexample, judgement: &Ju
             None => format!("{} {}", exit.node, exit.summary()),
         };
     }
-    if let Some(damaged) = DamagedValue::new(&check.name, found, &recorded.history) {
-        return damaged.title();
-    }
-    match MissedUpdate::new(&check.name, found, &recorded.history) {
-        Some(missed) => missed.title(),
-        None => capitalised(found.summary.split(". ").next().unwrap_or_default()),
-    }
+    capitalised(&found.title)
 }
 
 /// A name such as `n1` keeps its small letter.
