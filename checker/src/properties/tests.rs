@@ -525,7 +525,12 @@ fn refused_cas_count_as_observations() {
 fn what_no_model_knows_is_inconclusive() {
     let mixed = "1 invoke append r 1\n1 ok\n1 invoke add r 1\n1 ok";
     assert!(matches!(on_history("linearizable", mixed), Verdict::Inconclusive(Cause::Model { .. })));
-    assert!(matches!(on_history("linearizable", "1 ok"), Verdict::Inconclusive(Cause::Evidence { .. })));
+}
+
+#[test]
+fn a_malformed_history_cannot_become_a_run() {
+    let (without_invocation, _) = history("1 ok");
+    assert!(Recording::new(without_invocation).is_err());
 }
 
 #[test]
