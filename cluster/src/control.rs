@@ -7,16 +7,16 @@ use std::time::{Duration, Instant};
 
 use crate::clock::{ClockFamily, ClockSetting, ClockState};
 use crate::disk::{DiskEdit, DiskFault, DiskState};
-use crate::edit::{DataEdit, FileEdit};
 use crate::limits::{LimitState, Limits};
 pub use crate::links::{Connections, Endpoint, Link, LinkRule, LinkStats, Shaping, Transmission};
-use crate::order::Order;
 use crate::points::{ArmedCrashPoint, CrashPointHit};
 pub use crate::process_state::{NodeSignal, ProcessState};
 use crate::programs::OWN;
 use crate::stalls::{Stall, StalledPlace};
 use crate::start::{StartAs, StartOutcome};
-use crate::system::{BoxFuture, NodeId, View};
+use stores::edit::{DataEdit, FileEdit};
+use stores::order::Order;
+use stores::system::{BoxFuture, NodeId, View};
 
 use serde::{Deserialize, Serialize};
 

@@ -16,7 +16,7 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 use stores::storage::{FileKind, Storage};
 
-use crate::edit::DataEdit;
+use stores::edit::DataEdit;
 
 pub(crate) struct EditPaths {
     pub(crate) data: PathBuf,
@@ -393,7 +393,7 @@ mod tests {
     fn two_nodes_exchange_everything() {
         let (_directory, paths) = paths();
         let before = content(&paths);
-        let swap = || DataEdit::Swap { with: crate::system::NodeId(2) };
+        let swap = || DataEdit::Swap { with: stores::system::NodeId(2) };
         assert_eq!(done(&paths, swap()), "exchanged 2 files for 1");
         assert_eq!(content(&paths), [("identity".into(), b"n2".to_vec())]);
         done(&paths, swap());

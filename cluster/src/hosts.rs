@@ -19,7 +19,7 @@ use crate::links::Endpoint;
 use crate::netlink::route::{Mac, RouteSocket, VethEnd, index_of};
 use crate::spawn;
 use crate::switch::port::Port;
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 pub use stores::ids::CONTROL;
 

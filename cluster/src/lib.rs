@@ -44,11 +44,3 @@ pub mod timed_log;
 mod tracer;
 pub mod usage;
 pub mod written;
-
-pub use stores::{client, edit, ids, messages, order, storage, system, view};
-
-/// The stores that raftcheck can run.
-pub mod systems {
-    pub use stores::raftkv;
-    pub use stores::registry::{SystemBuilder, SystemKind, SystemOptions, registry, registry_with};
-}

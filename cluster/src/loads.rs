@@ -20,8 +20,8 @@ use parking_lot::{Mutex, MutexGuard};
 
 use crate::calls::{self, Call, CallHandler, FileCall, Listener, LoadCall};
 use crate::layer::{self, Layer};
-use crate::system::NodeCommand;
 use crate::{path_alias, tracer};
+use stores::system::NodeCommand;
 
 /// The options of Java whose value is a search path.
 const SEARCH_OPTIONS: [&str; 5] = ["-cp", "-classpath", "--class-path", "-p", "--module-path"];

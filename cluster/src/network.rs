@@ -14,7 +14,7 @@ use crate::bridge::{Bridge, ONLY_CUTS};
 use crate::hosts::Hosts;
 use crate::links::{Link, LinkRule, LinkStats, Transmission};
 use crate::switch::{Switch, SwitchErrors};
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 /// Why a bridge has no [`Network::transmissions`].
 pub const NO_TAP: &str =

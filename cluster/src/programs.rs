@@ -9,7 +9,7 @@ use std::path::PathBuf;
 
 use stores::error::ControlError;
 
-use crate::system::{NodeCommand, NodeId, System};
+use stores::system::{NodeCommand, NodeId, System};
 
 /// The name of the program that the system itself starts.
 pub const OWN: &str = "own";

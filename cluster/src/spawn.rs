@@ -4,7 +4,7 @@
 
 use std::{io, thread};
 
-use crate::system::BoxFuture;
+use stores::system::BoxFuture;
 
 pub(crate) fn task(work: impl Future<Output = ()> + Send + 'static) -> tokio::task::JoinHandle<()> {
     tokio::spawn(Box::pin(work) as BoxFuture<'static, ()>)

@@ -5,8 +5,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::order::Failpoint;
-use crate::system::{Bootstrap, NodeId};
+use stores::order::Failpoint;
+use stores::system::{Bootstrap, NodeId};
 
 /// The options for the next start of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -9,7 +9,7 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 /// The name of the file in the directory of a node.
 pub const TIMED_LOG: &str = "timed.log";

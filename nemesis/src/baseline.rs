@@ -9,7 +9,7 @@ use cluster::clock::{ClockFamily, ClockState, TRUE_SPEED_PPM};
 use cluster::control::{ClusterControl, Endpoint, Link, LinkRule, ProcessState};
 use cluster::disk::DiskFault;
 use cluster::limits::Limits;
-use cluster::system::NodeId;
+use stores::system::NodeId;
 
 /// One thing that is not as in an unharmed cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]

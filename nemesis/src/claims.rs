@@ -5,8 +5,8 @@
 //! held by at most one process fault, unless a step names it. No fault owns a link, so undoing one leaves what another still asks for.
 
 use cluster::control::{Link, LinkRule};
-use cluster::system::NodeId;
 use serde::{Deserialize, Serialize};
+use stores::system::NodeId;
 
 use crate::target::Target;
 

@@ -2,7 +2,7 @@
 //!
 //! What a fault needs from the store and from the host depends on its settings, and is [`FaultKind::needs`].
 
-use cluster::system::StoreFacts;
+use stores::system::StoreFacts;
 use vocabulary::params::Params;
 
 use crate::fault::FaultKind;

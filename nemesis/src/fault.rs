@@ -5,10 +5,10 @@
 
 use cluster::cluster::{DiskFaultScope, FailingDisk};
 use cluster::control::ClusterControl;
-use cluster::order::OrderKind;
-use cluster::system::{BoxFuture, StoreFacts};
 use rand::Rng;
 use serde::{Deserialize, Serialize};
+use stores::order::OrderKind;
+use stores::system::{BoxFuture, StoreFacts};
 use vocabulary::params::{Params, Setting};
 
 use crate::description::FaultTraits;

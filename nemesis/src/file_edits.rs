@@ -1,8 +1,8 @@
 //! The common part of the faults that edit the log or the vote of a node: the choice of nodes, and what the store must offer.
 
-use cluster::storage::FileKind;
-use cluster::system::{FileEdit, StoreFacts};
 use rand::Rng;
+use stores::storage::FileKind;
+use stores::system::{FileEdit, StoreFacts};
 use vocabulary::params::Params;
 
 use crate::fault::{Fault, Requirements, TargetChoice};

@@ -1,7 +1,7 @@
 //! The links of nodes in both directions.
 
 use cluster::control::{Endpoint, Link};
-use cluster::system::NodeId;
+use stores::system::NodeId;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::settings;

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use cluster::control::{Endpoint, Link, LinkRule, Shaping};
-use cluster::ids::list;
-use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use stores::ids::list;
+use stores::system::NodeId;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::fault::{Requirements, TargetChoice};

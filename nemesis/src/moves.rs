@@ -8,8 +8,8 @@ use std::task::Poll;
 use std::time::Duration;
 
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
-use cluster::ids::list;
-use cluster::system::{BoxFuture, NodeId};
+use stores::ids::list;
+use stores::system::{BoxFuture, NodeId};
 
 use crate::outcome::{Effect, Injection, NotUndone, Undone};
 

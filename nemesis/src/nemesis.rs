@@ -11,8 +11,8 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use cluster::control::{ClusterControl, ControlError, Link, LinkRule, ProcessState};
-use cluster::system::NodeId;
 use parking_lot::{Mutex, MutexGuard};
+use stores::system::NodeId;
 
 use crate::baseline::{Difference, verify_baseline};
 use crate::claims::{Claims, FaultId, stronger};

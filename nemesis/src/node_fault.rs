@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use cluster::control::{ClusterControl, ProcessState};
 use cluster::disk::{DiskEdit, Survival};
-use cluster::system::{BoxFuture, NodeId};
 use rand::Rng;
+use stores::system::{BoxFuture, NodeId};
 
 use crate::fault::{Fault, Injection, TargetChoice};
 use crate::faults::{kill, pause, power_failure, stop};

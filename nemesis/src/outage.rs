@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use cluster::control::ProcessState;
-use cluster::system::NodeId;
+use stores::system::NodeId;
 
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;

@@ -3,9 +3,9 @@
 //! "A majority" is n/2 + 1 of all nodes of the cluster, "a minority" (n - 1)/2 of them (rounded down), whatever happens to
 //! be down at the moment. Only running nodes that no process fault holds are selected.
 
-use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::{IndexedRandom, SliceRandom};
+use stores::system::NodeId;
 use vocabulary::params::Params;
 
 use crate::fault::{Requirements, TargetChoice};

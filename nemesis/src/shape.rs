@@ -7,10 +7,10 @@
 use std::collections::BTreeSet;
 
 use cluster::control::{Endpoint, Link, LinkRule};
-use cluster::ids::list;
-use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::SliceRandom;
+use stores::ids::list;
+use stores::system::NodeId;
 
 use crate::select::{majority, minority};
 use crate::target::Cut;

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use cluster::control::{ClusterControl, ProcessState};
-use cluster::system::{NodeId, Role, View};
+use stores::system::{NodeId, Role, View};
 
 use crate::claims::Claims;
 
@@ -85,7 +85,7 @@ impl ClusterSnapshot {
 
     /// The leader among the running nodes, by fresh views. Until the next election, that may be a deposed one.
     pub fn leader(&self) -> Option<NodeId> {
-        cluster::view::leader(self.nodes.iter().filter_map(|node| Some((node.id, self.fresh_view(node)?))))
+        stores::view::leader(self.nodes.iter().filter_map(|node| Some((node.id, self.fresh_view(node)?))))
     }
 
     /// The nodes that say that they follow, by fresh views.

@@ -6,11 +6,11 @@
 
 use std::collections::BTreeMap;
 
-use cluster::system::{NodeId, Role, StoreFacts};
 use rand::Rng;
 use rand::seq::IndexedRandom;
 use stores::action::Asked;
 use stores::roles::RoleFacts;
+use stores::system::{NodeId, Role, StoreFacts};
 use vocabulary::params::{Param, Params};
 
 use crate::fault::{Fault, FaultKind, TargetChoice};

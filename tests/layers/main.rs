@@ -173,7 +173,7 @@ fn the_bundled_node_and_the_harness_know_nothing_of_each_other() {
 
 #[test]
 fn faults_know_no_clients() {
-    refuse("nemesis/src", &["workloads::", "cluster::client", "stores::client"]);
+    refuse("nemesis/src", &["workloads::", "stores::client", "stores::client"]);
     for name in ["{", "*", "Key", "Op", "Outcome", "ProcessId", "Reply", "Value", "visible"] {
         refuse("nemesis/src", &[&format!("vocabulary::{name}")]);
     }

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use crate::hosts::node_address;
 use crate::links::{Endpoint, Link, LinkRule};
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 use super::Bridge;
 

@@ -26,7 +26,7 @@ use crate::process::{NodeProcess, ThrottleState};
 use crate::process_state::NodeSignal;
 use crate::spawn;
 use crate::stalls::FunctionEntry;
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 /// The interval for polling the nodes that got an error.
 const POLL_INTERVAL: Duration = Duration::from_millis(20);

@@ -7,8 +7,8 @@ use std::sync::atomic::Ordering;
 
 use super::Cluster;
 use super::node::NodeHost;
-use crate::edit::DataEdit;
-use crate::system::NodeId;
+use stores::edit::DataEdit;
+use stores::system::NodeId;
 
 impl NodeHost {
     pub(super) fn note_damage(&self) {

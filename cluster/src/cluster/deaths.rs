@@ -12,8 +12,8 @@ use tokio::sync::mpsc;
 
 use super::node::NodeHost;
 use crate::process::NodeProcess;
-use crate::system::NodeId;
 use crate::tracer::ProcessExit;
+use stores::system::NodeId;
 
 /// The signals of a program that has gone wrong. With the others, programs end their own children.
 const CRASHES: [i32; 7] =

@@ -10,10 +10,10 @@ use stores::storage::FileKind;
 use crate::control::no_disk;
 use crate::data;
 use crate::disk::{DiskEdit, DiskEditError, FaultyStorage};
-use crate::edit::{DataEdit, FileEdit};
-use crate::system::{NodeCommand, NodeId};
 use crate::timed_log::LineKind;
 use crate::written::Reach;
+use stores::edit::{DataEdit, FileEdit};
+use stores::system::{NodeCommand, NodeId};
 
 use super::Cluster;
 use super::node::NodeHost;

@@ -14,7 +14,7 @@ use super::uncovered::Uncovered;
 use super::{ClusterOptions, Medium, StartError, layers};
 use crate::layer::Layer;
 use crate::machine::Site;
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 pub(super) struct Files {
     pub(super) run_dir: PathBuf,

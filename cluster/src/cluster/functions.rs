@@ -8,7 +8,7 @@ use super::Cluster;
 use super::node::NodeHost;
 use crate::code;
 use crate::stalls::{Armed, CoverageWatch, EntryWatch, FunctionCoverage, FunctionEntry, NodeStalls};
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 /// The breakpoints at the entries of a function. They are removed when this is dropped.
 #[derive(Debug)]

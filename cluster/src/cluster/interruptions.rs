@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Cluster;
 use super::node::NodeHost;
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 /// A node whose calls on files can fail with EINTR because of the harness.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -13,8 +13,8 @@ use super::Cluster;
 use crate::layer::{Change, Layer, LayerOptions, ReadOnlyFolder};
 use crate::loads::LoadWatch;
 use crate::path_alias;
-use crate::system::{NodeCommand, NodeId};
 use crate::written::Purpose;
+use stores::system::{NodeCommand, NodeId};
 
 /// The name of the layer of the client programs.
 const CLIENTS: &str = "clients";

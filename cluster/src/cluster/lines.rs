@@ -19,8 +19,8 @@ use crate::output::{Arrived, Excuse, Line, LineBuffer, Origin};
 use crate::points::CrashPointRegistry;
 use crate::process::NodeProcess;
 use crate::process_state::NodeSignal;
-use crate::system::NodeId;
 use crate::timed_log::{ExitCause, LineKind, TIMED_LOG, TimedLog};
+use stores::system::NodeId;
 
 /// The number of a log file is this plus its inode number.
 const FIRST_FILE: u64 = 2;

@@ -43,7 +43,6 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
-use crate::client::Client;
 use crate::clock::{NodeClock, RawClock};
 use crate::control::NewMemberExits;
 use crate::disk::{Disk, DiskFault, FaultyStorage, Metadata};
@@ -64,7 +63,6 @@ use crate::spawn;
 use crate::stalls::Stalling;
 use crate::start::StartAs;
 use crate::switch::SwitchErrors;
-use crate::system::{Direct, NodeId, NodeSpec, System, View};
 use crate::timed_log::LineKind;
 use crate::usage::ResourceUsage;
 pub use copies::link_folder;
@@ -79,6 +77,8 @@ use node::NodeHost;
 pub use pace::Pace;
 pub use reach::{FilledDisk, UnreachedData};
 pub use ready::StartWatcher;
+use stores::client::Client;
+use stores::system::{Direct, NodeId, NodeSpec, System, View};
 use uncovered::Uncovered;
 
 /// The medium under the data directories.

@@ -29,8 +29,8 @@ use crate::process_state::ProcessState;
 use crate::programs::OWN;
 use crate::stalls::NodeStalls;
 use crate::start::{StartAs, Twin, TwinData};
-use crate::system::{JoinMode, NodeId, NodeSpec, StartOptions};
 use crate::written::{DataPaths, WrittenFiles};
+use stores::system::{JoinMode, NodeId, NodeSpec, StartOptions};
 
 use super::deaths::Deaths;
 use super::disk_blame::DiskBlame;

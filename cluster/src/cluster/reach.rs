@@ -13,9 +13,9 @@ use stores::node_directory::{DataLocation, HOME, SHARED};
 use super::Cluster;
 use super::node::NodeHost;
 use crate::disk::Disk;
-use crate::system::NodeId;
 use crate::written::Reach;
 use crate::{path_alias, tracer};
+use stores::system::NodeId;
 
 const PATHS_MAX: usize = 3;
 

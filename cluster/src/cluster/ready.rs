@@ -15,7 +15,7 @@ use super::starting::{READY_INTERVAL, first_answer};
 use super::{Cluster, StartError};
 use crate::process_state::Answered;
 use crate::running_clock;
-use crate::system::{NodeId, NodeSpec, Obstacle, Outlook};
+use stores::system::{NodeId, NodeSpec, Obstacle, Outlook};
 
 /// How long a start may take before a watcher is told why.
 const QUIET: Duration = Duration::from_secs(2);

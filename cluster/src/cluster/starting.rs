@@ -12,15 +12,15 @@ use stores::error::ControlError;
 
 use crate::calls::DataView;
 use crate::disk::{Disk, FaultyStorage};
-use crate::order::FailpointAction;
 use crate::points::{CrashPointRegistry, LifeWatch};
 use crate::process::{Interposers, NodeProcess};
 use crate::process_state::ProcessState;
 use crate::running_clock::{self, RunningInstant};
 use crate::spawn;
 use crate::start::{StartAs, StartOutcome};
-use crate::system::{Bootstrap, JoinMode, NodeCommand, NodeId, NodeSpec, StartOptions, System};
 use crate::written::WriteWatch;
+use stores::order::FailpointAction;
+use stores::system::{Bootstrap, JoinMode, NodeCommand, NodeId, NodeSpec, StartOptions, System};
 
 use super::node::NodeHost;
 use super::{Cluster, NodeExited, Reporter, StartError};

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use stores::node_directory::{DATA, is_of_harness};
 
 use super::{DataError, EditPaths, clear_entries, copy_entries, failed};
-use crate::edit::DataEdit;
+use stores::edit::DataEdit;
 
 fn is_own(name: &OsStr) -> bool {
     name != DATA && !is_of_harness(name)

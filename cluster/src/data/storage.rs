@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 use stores::storage::{FileKind, Storage};
 
 use super::{DataError, failed, files, matches, sync_directory};
-use crate::edit::FileEdit;
+use stores::edit::FileEdit;
 
 /// The unit in which a disk loses or tears writes. It stands in for a log entry, whose size is unknown.
 const SECTOR: u64 = 512;
@@ -166,7 +166,7 @@ mod tests {
 
     use super::super::EditPaths;
     use super::*;
-    use crate::edit::DataEdit;
+    use stores::edit::DataEdit;
 
     fn storage() -> Storage {
         let mut storage = Storage::default();

@@ -10,7 +10,7 @@ use std::net::Ipv4Addr;
 use super::{CLIENTS, CLIENTS_MAC, CONTROL, Hosts, INTERFACE, PREFIX, ids, node_address, node_mac};
 use crate::netlink::nftables::{DESTINATION, NftBatch, NftComparison, NftTable, Nftables, REGISTER};
 use crate::netlink::route::{RouteSocket, index_of};
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 const CHAIN: &str = "moved";
 /// The third byte of an address counts the moves of its host. 255 belongs to the clients.

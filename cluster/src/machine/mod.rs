@@ -28,12 +28,12 @@ use parking_lot::Mutex;
 use crate::clock::NodeClock;
 use crate::hosts::own_namespace;
 use crate::layer::{Layer, View};
-use crate::system::NodeId;
 pub use cover::FileCover;
 use ipc::IpcNamespace;
 use names::HostTable;
 pub use names::{RESOLVER_FILES, hide_name_cache};
 use shared_memory::{NeededPaths, SharedMemory};
+use stores::system::NodeId;
 
 const UPTIME: &str = "/proc/uptime";
 

@@ -14,7 +14,7 @@ use nix::mount::{MsFlags, mount};
 use parking_lot::{Mutex, MutexGuard};
 
 use super::cover::FileCover;
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 const HOSTS: &str = "/etc/hosts";
 const HOSTNAME: &str = "/etc/hostname";

@@ -18,10 +18,10 @@ use tokio::sync::mpsc;
 
 use crate::calls::{Call, CallHandler, DataView, FileCall, Listener, Operation};
 use crate::stalls::FunctionEntry;
-use crate::system::NodeId;
 use crate::written::WrittenFiles;
 pub(crate) use held::HeldCall;
 pub use name::{ANY, PointName, advice, fits, function_of, is_pattern, without_numbers};
+use stores::system::NodeId;
 
 /// A store with more points than these has random names for its files.
 const POINTS_MAX: usize = 1000;

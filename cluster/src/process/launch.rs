@@ -18,8 +18,8 @@ use crate::calls::FilterFd;
 use crate::hosts::Netns;
 use crate::machine::Machine;
 use crate::output::NodeOutput;
-use crate::system::NodeCommand;
 use crate::tracer::TracerSocket;
+use stores::system::NodeCommand;
 
 const LEAK_OPTIONS: &str = "LSAN_OPTIONS";
 

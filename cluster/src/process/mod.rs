@@ -34,7 +34,6 @@ use crate::procfs::{self, Stat};
 use crate::running_clock::{self, RunningInstant};
 use crate::spawn;
 use crate::stalls::{NodeStalls, StallMeans};
-use crate::system::NodeCommand;
 pub use crate::tracer::ProcessExit;
 use crate::tracer::{Stopping, Tracer, TracerState};
 use crate::written::WriteWatch;
@@ -42,6 +41,7 @@ use children::{has_ended, open_pidfd, reap};
 pub use launch::ProcessHome;
 use launch::{PreExecHooks, prepare};
 use members::{Mark, Members};
+use stores::system::NodeCommand;
 use victims::Victims;
 
 /// The interval for polling `/proc` while the kernel changes the state of a process.

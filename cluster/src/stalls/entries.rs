@@ -10,7 +10,7 @@ use parking_lot::Mutex;
 
 use super::hold::Hold;
 use super::image::{FileId, Image};
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 /// A thread that stands at the entry of a function. It goes on when this is dropped.
 #[derive(Debug)]

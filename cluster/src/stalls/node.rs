@@ -22,8 +22,8 @@ use super::stalling::{PlacedSite, StallMeans, Stalling};
 use super::system_calls::CallStaller;
 use crate::code::Program;
 use crate::spawn;
-use crate::system::NodeId;
 use crate::tracer::{Resume, Stop, Stops, Waited};
+use stores::system::NodeId;
 
 /// The entry of a function is watched again this long after a thread has come to it, if that thread has left.
 const ENTRY_REST: Duration = Duration::from_millis(1);

@@ -16,7 +16,7 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 
 use crate::code::SiteKind;
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 /// A place that a thread reaches within this time after the first arrival is frequent. Nothing is stalled meanwhile.
 const SURVEY: Duration = Duration::from_millis(100);

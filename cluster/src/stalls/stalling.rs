@@ -15,7 +15,7 @@ use super::image::FileId;
 use super::schedule::{Schedule, StalledPlace};
 use super::system_calls::system_call_of;
 use crate::code::{self, Program, Site, SiteKind};
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 /// Without named places, functions with a lock or a write are drawn until they have this many sites. Each costs a write at each start.
 const LIKELY_SITES_MAX: usize = 4000;

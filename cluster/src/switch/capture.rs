@@ -17,7 +17,7 @@ use std::path::Path;
 use std::time::{Instant, SystemTime};
 
 use crate::hosts::{CONTROL, port_of};
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 use super::port::VNET_HEADER;
 

@@ -11,7 +11,7 @@ use stores::error::ControlError;
 
 use crate::hosts::{CONTROL, port_number, port_of};
 use crate::links::{Connections, Endpoint, Link, LinkRule, LinkStats, Shaping, Transmission};
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 use super::connections::{NewConnections, Rebooted, Segment};
 use super::hold::HeldConnections;

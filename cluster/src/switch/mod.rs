@@ -53,7 +53,7 @@ use stores::error::ControlError;
 use crate::hosts::{Hosts, open_ports, port_number};
 use crate::links::{Link, LinkRule, LinkStats, Transmission};
 use crate::spawn;
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 use capture::{Capture, Note};
 use matrix::{CLIENTS_PORT, Frame, FrameDecision, Matrix, decide};

@@ -6,7 +6,7 @@ use std::collections::HashMap;
 
 use super::connections::Segment;
 use crate::links::Transmission;
-use crate::system::NodeId;
+use stores::system::NodeId;
 
 /// The most transmissions that wait to be taken.
 const WAITING_MAX: usize = 1 << 16;

@@ -4,11 +4,11 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, LazyLock};
 use std::time::{Duration, Instant};
 
-use cluster::client::Client;
 use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium};
 use cluster::network::NetworkKind;
 use cluster::programs::Programs;
-use cluster::system::{
+use stores::client::Client;
+use stores::system::{
     BoxFuture, FileEdit, NodeCommand, NodeId, NodeSpec, Obstacle, StoreFacts, System, Unavailable, View,
 };
 

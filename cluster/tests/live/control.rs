@@ -8,16 +8,16 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use cluster::client::RequestNumber;
 use cluster::cluster::{Answered, Cluster, ClusterOptions, Medium};
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
-use cluster::edit::{DataEdit, FileEdit, SeedEntry};
-use cluster::messages::{MessageAction, MessageFilter, MessageKind, MessageOrder, MessagePick, MessageRule};
-use cluster::order::{Belief, Elections, Failpoint, FailpointAction, Fsync, MemberChange, MemberRole, Order};
 use cluster::start::{StartAs, StartOutcome, Twin, TwinData};
-use cluster::system::{Direct, NodeId, ReadMode, Role, System, View, WriteMode};
-use cluster::systems::raftkv::RaftKv;
-use cluster::view::{EntryKind, LogEntry, Vote};
+use stores::client::RequestNumber;
+use stores::edit::{DataEdit, FileEdit, SeedEntry};
+use stores::messages::{MessageAction, MessageFilter, MessageKind, MessageOrder, MessagePick, MessageRule};
+use stores::order::{Belief, Elections, Failpoint, FailpointAction, Fsync, MemberChange, MemberRole, Order};
+use stores::raftkv::RaftKv;
+use stores::system::{Direct, NodeId, ReadMode, Role, System, View, WriteMode};
+use stores::view::{EntryKind, LogEntry, Vote};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 use crate::common::{Exits, POLL_INTERVAL, TIMEOUT, block_on, scripts, start};
@@ -281,7 +281,7 @@ fn starts(directory: &Path) {
             matches!(&empty, StartOutcome::Refused { said, .. } if said.contains("holds no data")),
             "{empty:?}"
         );
-        let announced = StartAs { bootstrap: cluster::system::Bootstrap::Announced, ..StartAs::default() };
+        let announced = StartAs { bootstrap: stores::system::Bootstrap::Announced, ..StartAs::default() };
         assert_eq!(cluster.start_as(N3, announced, TIMEOUT).await, Ok(StartOutcome::Answers));
     });
 }

@@ -11,8 +11,8 @@ use std::time::{Duration, Instant};
 use cluster::cluster::{Cluster, ClusterOptions, FailingDisk, Medium};
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::disk::{DiskEdit, DiskFault, Survival, Wait, available};
-use cluster::system::{NodeId, System};
-use cluster::systems::raftkv::RaftKv;
+use stores::raftkv::RaftKv;
+use stores::system::{NodeId, System};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
 use crate::common::{TIMEOUT, block_on, eventually, processes, scripts, start};

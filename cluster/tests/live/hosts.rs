@@ -7,7 +7,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use cluster::control::{Endpoint, Link, LinkRule, LinkStats};
 use cluster::hosts::{CLIENTS, Hosts, node_address};
 use cluster::network::{self, NetworkKind};
-use cluster::system::NodeId;
+use stores::system::NodeId;
 
 use crate::common::{TIMEOUT, eventually};
 

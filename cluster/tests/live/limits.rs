@@ -8,7 +8,7 @@ use std::time::Duration;
 use cluster::cluster::Cluster;
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::limits::{Duty, LimitState, Limits};
-use cluster::system::NodeId;
+use stores::system::NodeId;
 
 use crate::common::{Exits, TIMEOUT, block_on, eventually, scripts, start};
 use crate::runner::Scene;

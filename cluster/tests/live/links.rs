@@ -9,7 +9,7 @@ use cluster::control::{Connections, ControlError, Endpoint, Link, LinkRule, Link
 use cluster::hosts::{CLIENTS, CONTROL, node_address};
 use cluster::network::NetworkKind::{self, Kernel, Switch};
 use cluster::switch::SwitchErrors;
-use cluster::system::NodeId;
+use stores::system::NodeId;
 
 use crate::common::eventually;
 use crate::hosts::{all_links, assert_delivered, assert_silent, network, node};

@@ -8,9 +8,9 @@ use std::time::{Duration, Instant};
 use cluster::control::{Connections, Link, LinkRule, LinkStats, Shaping};
 use cluster::hosts::node_address;
 use cluster::network::NetworkKind::Switch;
-use cluster::system::NodeId;
 use nix::sched::{CpuSet, sched_getcpu, sched_setaffinity};
 use nix::unistd::Pid;
+use stores::system::NodeId;
 
 use crate::common::eventually;
 use crate::hosts::{

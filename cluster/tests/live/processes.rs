@@ -15,9 +15,9 @@ use cluster::disk::DiskFault;
 use cluster::programs::{OWN, Programs};
 use cluster::sandbox::early_signal;
 use cluster::start::{StartAs, StartOutcome};
-use cluster::system::{FileEdit, NodeId};
 use nix::sys::signal::{SigSet, Signal, kill, killpg};
 use nix::unistd::Pid;
+use stores::system::{FileEdit, NodeId};
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::common::{Sleeper, TIMEOUT, block_on, eventually, scripts, start, until};

@@ -9,7 +9,7 @@ use cluster::clock::{ClockFamily, ClockSetting, ClockShift};
 use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Medium};
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
 use cluster::disk::{DiskEdit, DiskFault, Survival, Wait};
-use cluster::system::NodeId;
+use stores::system::NodeId;
 
 use crate::common::{block_on, eventually, processes, scripts, start};
 use crate::runner::{Scene, Stage};

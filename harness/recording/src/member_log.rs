@@ -199,7 +199,7 @@ impl MemberLog {
                 views.push((node, view));
             }
         }
-        let leader = cluster::view::leader(views.iter().map(|(node, view)| (*node, view)))?;
+        let leader = stores::view::leader(views.iter().map(|(node, view)| (*node, view)))?;
         views.into_iter().find(|(node, _)| *node == leader)
     }
 

@@ -9,8 +9,8 @@
 //!
 //! You see the answer of the store. The fault is skipped if the store refuses.
 
-use cluster::system::StoreFacts;
 use rand::Rng;
+use stores::system::StoreFacts;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::description::{FaultTraits, Overrides};

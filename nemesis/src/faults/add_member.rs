@@ -11,9 +11,9 @@
 //!
 //! You see which leader committed each change.
 
-use cluster::order::{MemberRole, OrderKind};
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use stores::order::{MemberRole, OrderKind};
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::description::{FaultClass, FaultTraits, Overrides};

@@ -9,8 +9,8 @@
 //!
 //! You see that the node began. The traces show the next leader.
 
-use cluster::order::{Order, OrderKind};
 use rand::Rng;
+use stores::order::{Order, OrderKind};
 use vocabulary::params::Params;
 
 use crate::description::{FaultTraits, Overrides};

@@ -12,10 +12,10 @@
 use std::time::Duration;
 
 use cluster::control::ClusterControl;
-use cluster::ids::list;
-use cluster::system::{BoxFuture, NodeId};
 use rand::Rng;
 use rand::seq::SliceRandom;
+use stores::ids::list;
+use stores::system::{BoxFuture, NodeId};
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::description::{FaultTraits, Overrides};

@@ -13,9 +13,9 @@
 //! You see the old and the new address.
 
 use cluster::control::ClusterControl;
-use cluster::system::{BoxFuture, NodeId, StoreFacts};
 use rand::Rng;
 use stores::facts::Addressing;
+use stores::system::{BoxFuture, NodeId, StoreFacts};
 use vocabulary::params::Params;
 
 use crate::description::{FaultTraits, Overrides, Silence};

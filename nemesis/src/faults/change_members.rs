@@ -14,10 +14,10 @@
 //!
 //! You see the change and the answer. If the node refuses, the fault is skipped.
 
-use cluster::order::{MemberChange, MemberRole, Order, OrderKind};
-use cluster::system::{NodeId, StoreFacts};
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{Rng, RngExt};
+use stores::order::{MemberChange, MemberRole, Order, OrderKind};
+use stores::system::{NodeId, StoreFacts};
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::description::{FaultClass, FaultTraits, Overrides};

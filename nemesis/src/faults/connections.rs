@@ -13,9 +13,9 @@
 //! You see the number of dropped frames and of resets.
 
 use cluster::control::{Connections as OldConnections, LinkRule, Shaping};
-use cluster::ids::list;
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use stores::ids::list;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::description::{FaultClass, FaultTraits, Overrides};

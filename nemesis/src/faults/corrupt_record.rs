@@ -9,8 +9,8 @@
 //!
 //! You see which record was damaged.
 
-use cluster::system::{FileEdit, NodeId};
 use rand::Rng;
+use stores::system::{FileEdit, NodeId};
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::description::{FaultTraits, Overrides};

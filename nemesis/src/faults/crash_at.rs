@@ -13,10 +13,10 @@
 //! You see which nodes were hit, and where. If none reached the point, the fault had no effect.
 
 use cluster::cluster::FailingDisk;
-use cluster::order::{Failpoint, FailpointAction, OrderKind};
 use cluster::points::{self, ArmedCrashPoint, CrashEffect, Side, Stage};
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use stores::order::{Failpoint, FailpointAction, OrderKind};
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::description::{FaultClass, FaultTraits, Overrides};

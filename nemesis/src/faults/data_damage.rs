@@ -20,10 +20,10 @@
 
 use std::time::Duration;
 
-use cluster::storage::FileKind;
-use cluster::system::StoreFacts;
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use stores::storage::FileKind;
+use stores::system::StoreFacts;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::description::{FaultTraits, Overrides};

@@ -9,9 +9,9 @@
 //!
 //! You see the old and the new term and vote.
 
-use cluster::system::FileEdit;
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use stores::system::FileEdit;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::description::{FaultTraits, Overrides};

@@ -10,8 +10,8 @@
 //! You see the number of dropped frames and of links.
 
 use cluster::control::{LinkRule, Shaping};
-use cluster::ids::list;
 use rand::Rng;
+use stores::ids::list;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::description::{FaultClass, FaultTraits, Overrides};

@@ -11,7 +11,7 @@
 //!
 //! You see the forgotten vote, or the removed files.
 
-use cluster::system::FileEdit;
+use stores::system::FileEdit;
 use vocabulary::params::Params;
 
 use crate::description::{FaultTraits, Overrides};

@@ -16,10 +16,10 @@
 //! You see the number of messages. It is missing if the node exited, or if `count` was reached.
 
 use cluster::control::ProcessState;
-use cluster::messages::{MessageAction, MessageFilter, MessageRule};
-use cluster::order::OrderKind;
-use cluster::system::NodeId;
 use rand::Rng;
+use stores::messages::{MessageAction, MessageFilter, MessageRule};
+use stores::order::OrderKind;
+use stores::system::NodeId;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::claims::Claims;

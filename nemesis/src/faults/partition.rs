@@ -28,9 +28,9 @@
 //! You see the cut links, the time of the cut, and the number of dropped frames. If nobody used a cut link, the fault had
 //! no effect.
 
-use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::IndexedRandom;
+use stores::system::NodeId;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::description::{FaultClass, FaultTraits, Overrides, Silence};

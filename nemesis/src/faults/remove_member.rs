@@ -13,9 +13,9 @@
 //!
 //! You see the entry that removed the member, and the leader that added it again.
 
-use cluster::order::OrderKind;
-use cluster::system::StoreFacts;
 use rand::Rng;
+use stores::order::OrderKind;
+use stores::system::StoreFacts;
 use vocabulary::params::{Param, Params, Setting, SettingType};
 
 use crate::description::{FaultClass, FaultTraits, Overrides};

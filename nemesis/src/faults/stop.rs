@@ -12,9 +12,9 @@
 //! You see that the nodes exited by themselves, or which ones were killed.
 
 use cluster::control::ClusterControl;
-use cluster::ids::list;
-use cluster::system::{BoxFuture, NodeId};
 use rand::Rng;
+use stores::ids::list;
+use stores::system::{BoxFuture, NodeId};
 use vocabulary::params::Params;
 
 use crate::description::{FaultClass, FaultTraits, Overrides, Silence};

@@ -9,8 +9,8 @@
 //!
 //! You see the leader's answer. The fault is skipped if no leader is known, or if the target leads.
 
-use cluster::order::{Order, OrderKind};
 use rand::Rng;
+use stores::order::{Order, OrderKind};
 use vocabulary::params::{Params, Setting};
 
 use crate::description::{FaultTraits, Overrides};

@@ -11,7 +11,7 @@
 //!
 //! You see the removed entries or bytes.
 
-use cluster::system::FileEdit;
+use stores::system::FileEdit;
 use vocabulary::params::{Params, Setting, SettingType};
 
 use crate::description::{FaultTraits, Overrides};

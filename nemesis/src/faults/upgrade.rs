@@ -11,9 +11,9 @@
 //! You see the old and the new program, and that the nodes answered. A node that refused shows its error.
 
 use cluster::programs::OWN;
-use cluster::system::NodeId;
 use rand::Rng;
 use rand::seq::SliceRandom;
+use stores::system::NodeId;
 use vocabulary::params::{Param, Params, Setting, SettingType};
 
 use crate::description::{FaultClass, FaultTraits, Overrides};

@@ -5,11 +5,11 @@
 use std::time::Duration;
 
 use cluster::control::ClusterControl;
-use cluster::ids::list;
 use cluster::running_clock::RunningInstant;
-use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
 use stores::action::ActionCall;
+use stores::ids::list;
+use stores::system::{BoxFuture, NodeId};
 use tokio::time::sleep;
 
 use super::family::{Before, Family, Undoing};

@@ -3,10 +3,10 @@
 //! Invariant: undoing ends with nodes that run and have the point disarmed, whether they came to it or not.
 
 use cluster::control::{ClusterControl, ControlError, ProcessState};
-use cluster::ids::list;
-use cluster::order::{Failpoint, Order};
-use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use stores::ids::list;
+use stores::order::{Failpoint, Order};
+use stores::system::{BoxFuture, NodeId};
 
 use super::family::{Before, Family, Undoing};
 use crate::moves::{AfterExit, bring_back, together};

@@ -6,10 +6,10 @@ use std::time::{Duration, Instant};
 
 use cluster::clock::{ClockFamily, ClockSetting};
 use cluster::control::ClusterControl;
-use cluster::ids::list;
 use cluster::running_clock::RunningInstant;
-use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use stores::ids::list;
+use stores::system::{BoxFuture, NodeId};
 
 use super::family::{Before, Family, Undoing};
 use crate::outcome::{Effect, Injection, Installed, Undone};

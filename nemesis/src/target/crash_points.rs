@@ -4,9 +4,9 @@
 //! about the recoveries, snapshots and actions that have the rare points.
 
 use cluster::control::{ClusterControl, ProcessState};
-use cluster::ids::list;
 use cluster::points::{ArmedCrashPoint, CrashEffect, CrashPointHit, function_of};
-use cluster::system::{BoxFuture, NodeId};
+use stores::ids::list;
+use stores::system::{BoxFuture, NodeId};
 
 use super::family::{Before, Family, Undoing};
 use crate::moves::{AfterExit, bring_back};

@@ -6,10 +6,10 @@
 use std::time::Duration;
 
 use cluster::control::{ClusterControl, ControlError};
-use cluster::edit::DataEdit;
-use cluster::ids::list;
-use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use stores::edit::DataEdit;
+use stores::ids::list;
+use stores::system::{BoxFuture, NodeId};
 use tokio::time::sleep;
 
 use super::family::{Before, Family, Undoing};

@@ -2,9 +2,9 @@
 
 use cluster::control::ClusterControl;
 use cluster::disk::{DiskFault, DiskStats, Wait};
-use cluster::ids::list;
-use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use stores::ids::list;
+use stores::system::{BoxFuture, NodeId};
 
 use super::family::{Before, Family, Undoing};
 use crate::moves::{AfterExit, bring_back};

@@ -2,9 +2,9 @@
 
 use cluster::control::{ClusterControl, ControlError};
 use cluster::disk::{DiskEdit, Survival};
-use cluster::ids::list;
-use cluster::system::{BoxFuture, FileEdit, NodeId};
 use serde::{Deserialize, Serialize};
+use stores::ids::list;
+use stores::system::{BoxFuture, FileEdit, NodeId};
 
 use super::family::{Before, Family, Undoing};
 use crate::moves::{AfterExit, bring_back, crashed, kill, together};

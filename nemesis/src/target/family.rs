@@ -2,8 +2,8 @@
 
 use cluster::control::{ClusterControl, LinkStats};
 use cluster::disk::DiskStats;
-use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use stores::system::{BoxFuture, NodeId};
 
 use crate::outcome::{Effect, Injection, NotUndone, Undone};
 

@@ -5,11 +5,11 @@
 use std::time::Duration;
 
 use cluster::control::{ClusterControl, ControlError, ProcessState};
-use cluster::ids::list;
-use cluster::messages::{MessageAction, MessageOrder, MessagePick, MessageRule};
-use cluster::order::Order;
-use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use stores::ids::list;
+use stores::messages::{MessageAction, MessageOrder, MessagePick, MessageRule};
+use stores::order::Order;
+use stores::system::{BoxFuture, NodeId};
 use vocabulary::counted;
 
 use super::family::{Before, Family, Undoing};

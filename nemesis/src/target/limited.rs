@@ -5,10 +5,10 @@
 use std::time::Duration;
 
 use cluster::control::{ClusterControl, ControlError, ProcessState};
-use cluster::ids::list;
 use cluster::limits::{LimitState, Limits};
-use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use stores::ids::list;
+use stores::system::{BoxFuture, NodeId};
 use vocabulary::counted;
 
 use super::family::{Before, Family, Undoing};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::time::Instant;
 
 use cluster::control::{ClusterControl, ControlError, Endpoint, Link, LinkRule, LinkStats};
-use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use stores::system::{BoxFuture, NodeId};
 use vocabulary::counted;
 
 use super::family::{Before, Family, Undoing};

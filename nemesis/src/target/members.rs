@@ -6,13 +6,13 @@
 use std::time::Duration;
 
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
-use cluster::ids::list;
-use cluster::order::{MemberChange, MemberRole, Order};
 use cluster::running_clock::RunningInstant;
 use cluster::start::{StartAs, StartOutcome};
-use cluster::system::{BoxFuture, NodeId};
-use cluster::view::{Membership, View};
 use serde::{Deserialize, Serialize};
+use stores::ids::list;
+use stores::order::{MemberChange, MemberRole, Order};
+use stores::system::{BoxFuture, NodeId};
+use stores::view::{Membership, View};
 use tokio::time::sleep;
 
 use super::family::{Before, Family, Undoing};
@@ -217,6 +217,6 @@ pub(super) async fn leader_among(hosts: &[NodeId], control: &dyn ClusterControl)
         hosts.iter().copied().filter(|host| control.process(*host) == ProcessState::Running).collect();
     let views = together(nodes.iter().map(|node| control.look(*node, VIEW_TIMEOUT)).collect()).await;
     let seen = || nodes.iter().zip(&views).filter_map(|(node, view)| Some((*node, view.as_ref()?)));
-    let leader = cluster::view::leader(seen())?;
+    let leader = stores::view::leader(seen())?;
     seen().find(|(node, _)| *node == leader).map(|(node, view)| (node, view.clone()))
 }

@@ -25,9 +25,9 @@ pub mod twins;
 use cluster::control::{ClusterControl, Link, LinkRule};
 use cluster::points::ArmedCrashPoint;
 use cluster::stalls::Stall;
-use cluster::system::{BoxFuture, NodeId};
 use ref_cast::RefCast;
 use serde::{Deserialize, Serialize};
+use stores::system::{BoxFuture, NodeId};
 
 pub use crate::outcome::{Effect, NotUndone, Undone};
 use acted::Acted;

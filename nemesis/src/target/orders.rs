@@ -1,10 +1,10 @@
 //! Nodes that are asked to do something. An order holds no process, and it takes its course: there is nothing to undo.
 
 use cluster::control::{ClusterControl, ControlError};
-use cluster::ids::list;
-use cluster::order::Order;
-use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use stores::ids::list;
+use stores::order::Order;
+use stores::system::{BoxFuture, NodeId};
 
 use super::family::{Before, Family, Undoing};
 use crate::moves::together;

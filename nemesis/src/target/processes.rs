@@ -1,9 +1,9 @@
 //! Nodes that are down or paused.
 
 use cluster::control::{ClusterControl, NodeSignal, ProcessState};
-use cluster::ids::list;
-use cluster::system::{BoxFuture, NodeId};
 use ref_cast::RefCast;
+use stores::ids::list;
+use stores::system::{BoxFuture, NodeId};
 
 use super::family::{Before, Family, Undoing};
 use crate::moves::{AfterExit, all_in, bring_back, kill, signal_all, still_in};

@@ -8,13 +8,13 @@
 use std::time::Duration;
 
 use cluster::control::{ClusterControl, ControlError, NewMemberExits, NodeSignal, ProcessState};
-use cluster::edit::DataEdit;
-use cluster::order::{MemberChange, MemberRole, Order};
 use cluster::running_clock::RunningInstant;
-use cluster::system::{BoxFuture, NodeId};
-use cluster::view::Membership;
 use serde::{Deserialize, Serialize};
 use stores::action::Rejoin;
+use stores::edit::DataEdit;
+use stores::order::{MemberChange, MemberRole, Order};
+use stores::system::{BoxFuture, NodeId};
+use stores::view::Membership;
 use tokio::time::sleep;
 
 use super::Target;

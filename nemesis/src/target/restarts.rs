@@ -6,10 +6,10 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
-use cluster::ids::list;
 use cluster::start::{StartAs, StartOutcome};
-use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use stores::ids::list;
+use stores::system::{BoxFuture, NodeId};
 use tokio::time::sleep;
 use vocabulary::params::Params;
 

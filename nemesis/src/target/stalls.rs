@@ -4,9 +4,9 @@
 //! whose code seldom runs.
 
 use cluster::control::ClusterControl;
-use cluster::ids::list;
 use cluster::stalls::{Stall, StalledPlace};
-use cluster::system::{BoxFuture, NodeId};
+use stores::ids::list;
+use stores::system::{BoxFuture, NodeId};
 
 use super::family::{Before, Family, Undoing};
 use crate::outcome::{Effect, Injection, Undone};

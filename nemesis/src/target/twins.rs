@@ -5,10 +5,10 @@
 use std::time::Duration;
 
 use cluster::control::{ClusterControl, ControlError, Endpoint, Link, NodeSignal, ProcessState};
-use cluster::edit::DataEdit;
 use cluster::start::{StartAs, StartOutcome, Twin, TwinData};
-use cluster::system::{BoxFuture, NodeId};
 use serde::{Deserialize, Serialize};
+use stores::edit::DataEdit;
+use stores::system::{BoxFuture, NodeId};
 
 use super::family::{Before, Family, Undoing};
 use crate::moves::kill;

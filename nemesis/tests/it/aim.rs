@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use cluster::system::{NodeId, Role, StoreFacts, View};
 use nemesis::claims::{Claims, FaultId};
 use nemesis::snapshot::ClusterSnapshot;
 use nemesis::target::Target;
@@ -11,6 +10,7 @@ use nemesis::target_selector::{TargetRequest, TargetSelector};
 use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 use stores::roles::RoleFacts;
+use stores::system::{NodeId, Role, StoreFacts, View};
 use vocabulary::params::{Param, Params};
 
 use crate::model::Model;

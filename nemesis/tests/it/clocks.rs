@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use cluster::clock::{ClockFamily, ClockState, TRUE_SPEED_PPM};
 use cluster::control::ClusterControl;
-use cluster::system::NodeId;
 use nemesis::baseline::{Difference, verify_baseline};
 use nemesis::claims::{Claims, FaultId};
 use nemesis::fault::{Injection, TargetChoice};
 use nemesis::nemesis::{EndedFault, Nemesis, NemesisError};
 use nemesis::stream::stream;
 use nemesis::target::{Effect, Target};
+use stores::system::NodeId;
 
 use crate::model::Model;
 use crate::params::{fault, try_fault};

@@ -3,7 +3,6 @@
 use std::io::{self, Write};
 use std::sync::Arc;
 
-use cluster::system::NodeId;
 use nemesis::baseline::verify_baseline;
 use nemesis::claims::FaultId;
 use nemesis::fault::TargetChoice;
@@ -12,6 +11,7 @@ use nemesis::nemesis::{Nemesis, NemesisError};
 use nemesis::stream::stream;
 use nemesis::target::Target;
 use parking_lot::Mutex;
+use stores::system::NodeId;
 
 use crate::model::{Death, Model};
 use crate::params::fault;

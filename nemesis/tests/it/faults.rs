@@ -5,13 +5,6 @@ use std::sync::Arc;
 
 use cluster::control::{Connections, ControlError, Endpoint, Link, LinkRule, ProcessState};
 use cluster::disk::{DiskEdit, Survival};
-use cluster::edit::DataEdit;
-use cluster::messages::{
-    MessageAction, MessageFilter, MessageKind, MessageOrder, MessagePick, MessageRule, MessageState,
-    RuleState,
-};
-use cluster::order::{MemberChange, MemberRole, Order};
-use cluster::system::{FileEdit, NodeId};
 use nemesis::baseline::{Difference, verify_baseline};
 use nemesis::claims::{Claims, FaultId};
 use nemesis::fault::{Injection, TargetChoice};
@@ -19,6 +12,13 @@ use nemesis::nemesis::{EndedFault, Nemesis, NemesisError};
 use nemesis::shape::node_link;
 use nemesis::stream::stream;
 use nemesis::target::{Effect, Target};
+use stores::edit::DataEdit;
+use stores::messages::{
+    MessageAction, MessageFilter, MessageKind, MessageOrder, MessagePick, MessageRule, MessageState,
+    RuleState,
+};
+use stores::order::{MemberChange, MemberRole, Order};
+use stores::system::{FileEdit, NodeId};
 
 use crate::model::Model;
 use crate::params::fault;

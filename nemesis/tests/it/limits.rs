@@ -1,10 +1,10 @@
 //! Faults that limit what a process may use, and nodes that exit because of a fault after it is over.
 
 use cluster::control::ProcessState;
-use cluster::system::NodeId;
 use nemesis::baseline::{Difference, verify_baseline};
 use nemesis::claims::FaultId;
 use nemesis::target::{Effect, Target};
+use stores::system::NodeId;
 
 use crate::faults::{ONE, install, nemesis, proof, seen};
 

@@ -6,18 +6,18 @@ use std::time::{Duration, Instant};
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, ClockState, TRUE_SPEED_PPM};
 use cluster::control::{ClusterControl, ControlError, Link, LinkRule, LinkStats, NodeSignal, ProcessState};
 use cluster::disk::{DiskEdit, DiskFault, DiskState};
-use cluster::edit::DataEdit;
 use cluster::limits::{LimitState, Limits};
-use cluster::messages::MessageState;
-use cluster::order::{MemberChange, MemberRole, Order};
 use cluster::programs::OWN;
 use cluster::start::{StartAs, StartOutcome};
-use cluster::system::{BoxFuture, FileEdit, NodeId, Role, View};
-use cluster::view::Membership;
 use nemesis::baseline::all_links;
 use nemesis::claims::Claims;
 use nemesis::snapshot::ClusterSnapshot;
 use parking_lot::{Mutex, MutexGuard};
+use stores::edit::DataEdit;
+use stores::messages::MessageState;
+use stores::order::{MemberChange, MemberRole, Order};
+use stores::system::{BoxFuture, FileEdit, NodeId, Role, View};
+use stores::view::Membership;
 
 /// The cluster.
 pub(crate) struct Model {

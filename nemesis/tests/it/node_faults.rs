@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use cluster::control::{ClusterControl, ProcessState};
-use cluster::system::NodeId;
 use nemesis::claims::FaultId;
 use nemesis::fault::{Injection, TargetChoice};
 use nemesis::nemesis::Nemesis;
 use nemesis::node_fault::{NodeFault, NodeFaultKind};
+use stores::system::NodeId;
 
 use crate::faults::{ONE, choose, install, nemesis, proof, seen};
 

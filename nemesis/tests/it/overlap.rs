@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use cluster::control::{Endpoint, Link, LinkRule, Shaping};
-use cluster::system::NodeId;
 use nemesis::baseline::verify_baseline;
 use nemesis::claims::FaultId;
 use nemesis::fault::TargetChoice;
@@ -12,6 +11,7 @@ use nemesis::nemesis::{Nemesis, NemesisError};
 use nemesis::stream::stream;
 use nemesis::target::{Target, undo};
 use proptest::prelude::*;
+use stores::system::NodeId;
 
 use crate::model::Model;
 use crate::params::fault;

@@ -2,13 +2,13 @@
 //! a log.
 
 use cluster::control::ProcessState;
-use cluster::messages::{MessageAction, MessageFilter, MessageKind, MessageOrder, MessagePick, MessageRule};
-use cluster::order::{Failpoint, FailpointAction, Order};
-use cluster::system::{FileEdit, NodeId};
 use nemesis::baseline::verify_baseline;
 use nemesis::claims::{Claims, FaultId};
 use nemesis::fault::{Injection, TargetChoice};
 use nemesis::target::{Effect, Target};
+use stores::messages::{MessageAction, MessageFilter, MessageKind, MessageOrder, MessagePick, MessageRule};
+use stores::order::{Failpoint, FailpointAction, Order};
+use stores::system::{FileEdit, NodeId};
 
 use crate::faults::{ONE, choose, install, nemesis, proof, seen, target};
 use crate::model::Model;

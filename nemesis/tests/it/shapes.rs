@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use cluster::control::{Endpoint, Link};
-use cluster::system::NodeId;
 use nemesis::select::majority;
 use nemesis::shape::{self, Direction, PartitionPlan, node_link, without_majority};
 use nemesis::stream::stream;
 use proptest::prelude::*;
+use stores::system::NodeId;
 
 fn nodes(count: u16) -> Vec<NodeId> {
     (1..=count).map(NodeId).collect()

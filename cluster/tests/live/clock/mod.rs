@@ -15,7 +15,7 @@ use std::time::{Duration, Instant};
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, Strobe, TRUE_SPEED_PPM};
 use cluster::cluster::{ClockSource, Cluster, ClusterOptions, Pace};
 use cluster::control::{ClusterControl, ControlError, NodeSignal, ProcessState};
-use cluster::system::NodeId;
+use stores::system::NodeId;
 
 use crate::common::{TIMEOUT, block_on, eventually, scripts, start};
 use crate::runner::Scene;
