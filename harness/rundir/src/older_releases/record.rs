@@ -3,10 +3,7 @@
 use serde::Deserialize;
 
 use crate::exits::{ExitBasis, ExitExcuse, NodeExit};
-use crate::{
-    ExitRecord, FilledDisk, InterruptibleNode, Limitation, LowDisk, Overload, RunRecord, UnreachedData,
-    layout,
-};
+use crate::{ExitRecord, FilledDisk, InterruptibleNode, Limitation, RunRecord, UnreachedData, layout};
 
 /// The fields that only format 1 has.
 #[derive(Deserialize)]
@@ -27,8 +24,6 @@ pub(crate) struct Format1 {
     filled_disk: Option<FilledDisk>,
     nearly_filled_disk: Option<FilledDisk>,
     interruptible_node: Option<InterruptibleNode>,
-    low_host_disk: Option<LowDisk>,
-    overload: Option<Overload>,
     #[serde(default)]
     unreached_data: Vec<UnreachedData>,
     #[serde(default)]
@@ -70,8 +65,6 @@ impl Format1 {
             self.interruptible_node.map(Limitation::InterruptibleNode),
             self.breakpoint_doubt.map(|why| Limitation::Breakpoint { why }),
             self.may_lack_deaths.then_some(Limitation::UntracedProcess),
-            self.low_host_disk.map(Limitation::LowHostDisk),
-            self.overload.map(Limitation::Overload),
         ];
         let unreached = self.unreached_data.into_iter().map(Limitation::UnreachedData);
         let limitations = unreached.chain(others.into_iter().flatten()).collect();
@@ -121,16 +114,12 @@ mod tests {
         let disk = json!({ "node": 2, "bytes": 9 });
         let data = json!({ "node": 2, "paths": ["/var/kv"] });
         let node = json!({ "node": 2, "has_logged_eintr": true });
-        let host_disk = json!({ "place": "x", "supply": "bytes", "free": 0, "total": 9, "had_room_at": 1 });
-        let overload = json!({ "delayed_ns": 9, "running_ns": 1 });
         for (field, value, kind, mut limitation) in [
             ("unscaled_time", json!("a timer"), "unscaled-time", json!({ "why": "a timer" })),
             ("breakpoint_doubt", json!("a trap"), "breakpoint", json!({ "why": "a trap" })),
             ("filled_disk", disk.clone(), "filled-disk", disk.clone()),
             ("nearly_filled_disk", disk.clone(), "nearly-filled-disk", disk),
             ("interruptible_node", node.clone(), "interruptible-node", node),
-            ("low_host_disk", host_disk.clone(), "low-host-disk", host_disk),
-            ("overload", overload.clone(), "overload", overload),
             ("unreached_data", json!([data]), "unreached-data", data.clone()),
             ("possibly_unreached_data", data.clone(), "possibly-unreached-data", data),
             ("are_disks_unused", json!(true), "unused-disks", json!({})),
