@@ -55,6 +55,8 @@
 //! assert!(matches!(judge(3), Verdict::Violated(_)));
 //! ```
 
+#![forbid(unsafe_code)]
+
 #[cfg(feature = "oracles")]
 pub mod fuzz;
 pub mod generate;

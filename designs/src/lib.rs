@@ -3,6 +3,8 @@
 //! Read `node` first. `docs/raft/designs.md` compares them, and `tests/live/designs.rs` of the workspace tests them.
 //! They are made for short experiments: none compacts its log or changes its members.
 
+#![forbid(unsafe_code)]
+
 mod byzantine;
 mod multi_raft;
 mod paxos;

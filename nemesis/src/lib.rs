@@ -11,6 +11,8 @@
 //! Adding a fault: one file in `faults/` with its `KIND`, and its lines in `faults/mod.rs`.
 //! A new family also has a file in `target/`.
 
+#![forbid(unsafe_code)]
+
 pub mod baseline;
 pub mod claims;
 pub mod fault;

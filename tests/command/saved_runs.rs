@@ -9,7 +9,7 @@ use std::process::Command;
 
 use checker::verdict::Verdict;
 use hunt::accepted::Accepted;
-use hunt::cause::Cause;
+use hunt::cause::FindingCause;
 use hunt::finding::Finding;
 use hunt::summary::Summary;
 use judge::JudgeLimits;
@@ -62,7 +62,7 @@ fn assert_snapshot(name: &str, text: &str) {
     });
 }
 
-fn findings(run: &Place) -> Vec<Cause> {
+fn findings(run: &Place) -> Vec<FindingCause> {
     let dir = RunDir::open(run.path()).unwrap();
     hunt::cause::of_run(&judge::look(&dir, &JudgeLimits::default()).unwrap())
 }

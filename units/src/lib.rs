@@ -5,6 +5,8 @@
 //! makes a function panic, and what [`duration_text`] and [`bytes_text`] write is read back as the same value. Deliberately
 //! absent: bounds, which differ from place to place, and units of the calendar.
 
+#![forbid(unsafe_code)]
+
 mod parts;
 
 use parts::PartsError;

@@ -3,6 +3,8 @@
 //! The `checker` exports them too. They have a crate of their own, so that the harness compiles without waiting for the checker.
 //! Invariant: nothing here judges, and nothing does IO or reads a clock.
 
+#![forbid(unsafe_code)]
+
 mod counted;
 pub mod event;
 pub mod lease;

@@ -8,6 +8,8 @@
 //!
 //! One kind of workload is one file in [`kinds`] and one line in [`registry`].
 
+#![forbid(unsafe_code)]
+
 mod draw;
 mod keys;
 pub mod kinds;

@@ -31,7 +31,7 @@ use crate::params::{Params, Setting, SettingType};
 use crate::sort;
 use crate::verdict::{Budget, Cause, Coverage, Verdict, counted};
 pub(super) use counters::judge as of_counters;
-use overwritten::{Hidden, Timeline};
+use overwritten::{CertainUpdates, Hidden};
 
 pub(super) const KIND: PropertyKind = PropertyKind {
     name: super::names::LOST_COMMITS,
@@ -98,17 +98,17 @@ fn judge(run: &Run<'_>, params: &Params, budget: &Budget<'_>) -> Verdict {
         let acknowledged = acknowledged(&calls);
         let updates = certain_updates(&calls, durable);
         let reads: Vec<Call<'_>> = calls.iter().filter(|call| is_final(call)).copied().collect();
-        let timeline = Timeline::new(&updates);
+        let certain_updates = CertainUpdates::new(&updates);
         if let Some((known, _)) = &latest_loss {
             if last_acknowledged(&updates) <= last_acknowledged(known) {
                 continue;
             }
-        } else if let Some(loss) = timeline.as_ref().and_then(Timeline::rolled_back) {
+        } else if let Some(loss) = certain_updates.as_ref().and_then(CertainUpdates::rolled_back) {
             return violated(run.history, loss);
         }
         match judge_key(run.history, &updates, &reads, durable, budget) {
             KeyVerdict::Kept => {
-                let hidden = timeline.map(|timeline| timeline.hidden(&calls, is_final));
+                let hidden = certain_updates.map(|certain_updates| certain_updates.hidden(&calls, is_final));
                 tally.add(acknowledged, hidden.unwrap_or_default());
                 tally.diverged_keys += u64::from(has_diverged(&updates, &reads));
             }
@@ -167,8 +167,9 @@ pub(super) fn count<'h>(run: &Run<'h>, durable: Durable, budget: &Budget<'_>) ->
         let updates = certain_updates(&calls, durable);
         let reads: Vec<Call<'_>> =
             calls.iter().filter(|call| is_final_read(run, from, call)).copied().collect();
-        let timeline = Timeline::new(&updates);
-        let is_rolled_back = timeline.as_ref().is_some_and(|timeline| timeline.rolled_back().is_some());
+        let certain_updates = CertainUpdates::new(&updates);
+        let is_rolled_back =
+            certain_updates.as_ref().is_some_and(|certain_updates| certain_updates.rolled_back().is_some());
         let lost = match judge_key(run.history, &updates, &reads, durable, budget) {
             KeyVerdict::Lost(_) if only_grows(&updates) => missing_elements(&updates, &reads)?.len() as u64,
             KeyVerdict::Lost(_) => 1,
@@ -181,9 +182,9 @@ pub(super) fn count<'h>(run: &Run<'h>, durable: Durable, budget: &Budget<'_>) ->
         if lost > 0 {
             losses.keys.insert(key);
             losses.lost_elements += if only_grows(&updates) { lost } else { 0 };
-            losses.reverted_keys += u64::from(timeline.is_some() && is_reverted(&calls, &reads));
-        } else if let Some(timeline) = timeline {
-            losses.missed += timeline.hidden(&calls, |call| is_final_read(run, from, call)).missed;
+            losses.reverted_keys += u64::from(certain_updates.is_some() && is_reverted(&calls, &reads));
+        } else if let Some(certain_updates) = certain_updates {
+            losses.missed += certain_updates.hidden(&calls, |call| is_final_read(run, from, call)).missed;
         } else if has_diverged(&updates, &reads) {
             losses.diverged_keys += 1;
         }

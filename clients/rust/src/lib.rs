@@ -2,6 +2,8 @@
 //!
 //! Invariant: a call is recorded before it is sent. Its outcome is unknown unless you report another one.
 
+#![forbid(unsafe_code)]
+
 mod call;
 mod launch;
 

@@ -15,7 +15,7 @@ use judge::{NotTested, Recovery};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Verdict {
+pub enum AnswerVerdict {
     /// No check was violated, and no outage was longer than the limit.
     Safe,
     /// The store violates a check even without a fault, and this fault added nothing to that.
@@ -29,15 +29,15 @@ pub enum Verdict {
     NotTested,
 }
 
-impl Verdict {
+impl AnswerVerdict {
     pub fn word(self, language: Language) -> &'static str {
         let (zh, en) = match self {
-            Verdict::Safe => ("安全", "safe"),
-            Verdict::UnsafeWithoutFault => ("无故障也出错", "wrong without faults"),
-            Verdict::Stalls => ("停滞", "stalls"),
-            Verdict::NeedsOperator => ("需要人工处理", "needs an operator"),
-            Verdict::Unsafe => ("不安全", "unsafe"),
-            Verdict::NotTested => ("未测试", "not tested"),
+            AnswerVerdict::Safe => ("安全", "safe"),
+            AnswerVerdict::UnsafeWithoutFault => ("无故障也出错", "wrong without faults"),
+            AnswerVerdict::Stalls => ("停滞", "stalls"),
+            AnswerVerdict::NeedsOperator => ("需要人工处理", "needs an operator"),
+            AnswerVerdict::Unsafe => ("不安全", "unsafe"),
+            AnswerVerdict::NotTested => ("未测试", "not tested"),
         };
         localized!(language, zh, en)
     }
@@ -45,12 +45,12 @@ impl Verdict {
     /// A higher number is worse. A row that was not tested has none.
     pub fn severity(self) -> Option<u8> {
         match self {
-            Verdict::Safe => Some(0),
-            Verdict::UnsafeWithoutFault => Some(1),
-            Verdict::Stalls => Some(2),
-            Verdict::NeedsOperator => Some(3),
-            Verdict::Unsafe => Some(4),
-            Verdict::NotTested => None,
+            AnswerVerdict::Safe => Some(0),
+            AnswerVerdict::UnsafeWithoutFault => Some(1),
+            AnswerVerdict::Stalls => Some(2),
+            AnswerVerdict::NeedsOperator => Some(3),
+            AnswerVerdict::Unsafe => Some(4),
+            AnswerVerdict::NotTested => None,
         }
     }
 }
@@ -62,7 +62,7 @@ pub struct Answer {
     pub cell: String,
     pub title: Bilingual,
     pub situation: Bilingual,
-    pub verdict: Verdict,
+    pub verdict: AnswerVerdict,
     /// `None` if the run cannot tell, and in answers of older releases.
     #[serde(default)]
     pub data: Option<Data>,
@@ -160,7 +160,7 @@ pub struct Speed {
 /// One run of a row.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RunResult {
-    pub verdict: Verdict,
+    pub verdict: AnswerVerdict,
     pub data: Option<Data>,
     pub service: Option<Service>,
     /// False for the run that leaves out the steps of the worst case.
@@ -323,7 +323,7 @@ impl Answer {
             cell: row.situation.cell.clone(),
             title: row.title.clone(),
             situation: row.situation.text.clone(),
-            verdict: Verdict::NotTested,
+            verdict: AnswerVerdict::NotTested,
             data: None,
             service: None,
             runs: Vec::new(),
@@ -366,11 +366,11 @@ impl Answer {
             return Exit::Differs;
         }
         match self.verdict {
-            Verdict::Safe => Exit::AsExpected,
-            Verdict::Stalls if self.stall == Some(Stall::WithoutMajority) => Exit::AsExpected,
-            Verdict::Stalls | Verdict::NeedsOperator => Exit::Thresholds,
-            Verdict::Unsafe | Verdict::UnsafeWithoutFault => Exit::Differs,
-            Verdict::NotTested => self.not_tested.as_ref().map_or(Exit::Inconclusive, NotTested::exit),
+            AnswerVerdict::Safe => Exit::AsExpected,
+            AnswerVerdict::Stalls if self.stall == Some(Stall::WithoutMajority) => Exit::AsExpected,
+            AnswerVerdict::Stalls | AnswerVerdict::NeedsOperator => Exit::Thresholds,
+            AnswerVerdict::Unsafe | AnswerVerdict::UnsafeWithoutFault => Exit::Differs,
+            AnswerVerdict::NotTested => self.not_tested.as_ref().map_or(Exit::Inconclusive, NotTested::exit),
         }
     }
 }

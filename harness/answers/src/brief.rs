@@ -7,7 +7,7 @@ use checker::verdict::counted;
 use judge::Recovery;
 use suite::{Language, localized};
 
-use crate::answer::{Answer, Data, Numbers, Outage, RunResult, Service, Speed, Verdict};
+use crate::answer::{Answer, AnswerVerdict, Data, Numbers, Outage, RunResult, Service, Speed};
 
 /// A busy host causes shorter pauses by itself, so they are not called an outage.
 pub(crate) const OUTAGE_MS_MIN: u64 = 500;
@@ -32,7 +32,7 @@ impl Answer {
         }
         let Some(numbers) = &self.numbers else { return String::new() };
         let mut parts = Vec::new();
-        if self.verdict == Verdict::Unsafe {
+        if self.verdict == AnswerVerdict::Unsafe {
             parts.push(self.damage_with_condition(language));
         } else if numbers.is_loss_allowed {
             let damage = self.damage(language);
@@ -73,9 +73,9 @@ impl Answer {
     pub(crate) fn result_of(&self, run: &RunResult, language: Language) -> String {
         let is_own = run.page == self.page && run.verdict == self.verdict;
         match (run.verdict, run.data) {
-            (Verdict::Unsafe, _) if is_own => self.damage(language),
-            (Verdict::Unsafe, Some(Data::Lost)) => localized!(language, "丢失写入", "writes lost"),
-            (Verdict::Unsafe, Some(Data::Stale)) => localized!(language, "读到旧值", "stale reads"),
+            (AnswerVerdict::Unsafe, _) if is_own => self.damage(language),
+            (AnswerVerdict::Unsafe, Some(Data::Lost)) => localized!(language, "丢失写入", "writes lost"),
+            (AnswerVerdict::Unsafe, Some(Data::Stale)) => localized!(language, "读到旧值", "stale reads"),
             (verdict, _) => verdict.word(language).to_owned(),
         }
     }
@@ -84,19 +84,19 @@ impl Answer {
     pub(crate) fn tally(&self) -> Option<Tally> {
         let deciding = self.runs.iter().find(|run| run.is_deciding && run.page == self.page)?;
         let is_counted = |run: &&RunResult| {
-            run.is_worst_case == deciding.is_worst_case && run.verdict != Verdict::NotTested
+            run.is_worst_case == deciding.is_worst_case && run.verdict != AnswerVerdict::NotTested
         };
         // Such a run was repeated only because its fault was too short to tell.
         let is_cut_short = |run: &&RunResult| {
-            run.verdict == Verdict::Stalls
-                && deciding.verdict != Verdict::Stalls
+            run.verdict == AnswerVerdict::Stalls
+                && deciding.verdict != AnswerVerdict::Stalls
                 && longest_stall(run).is_none()
         };
         let runs: Vec<&RunResult> =
             self.runs.iter().filter(is_counted).filter(|run| !is_cut_short(run)).collect();
         let is_alike = |run: &&&RunResult| (run.verdict, run.data) == (deciding.verdict, deciding.data);
         let is_hidden_stall = |run: &&&RunResult| {
-            run.verdict == Verdict::Stalls && deciding.verdict.severity() < run.verdict.severity()
+            run.verdict == AnswerVerdict::Stalls && deciding.verdict.severity() < run.verdict.severity()
         };
         let stalls: Vec<u64> =
             runs.iter().filter(is_hidden_stall).filter_map(|run| longest_stall(run)).collect();
@@ -165,7 +165,7 @@ impl Answer {
                 localized!(language, "集群需要重启", "cluster needs a restart")
             }
             Recovery::ClusterStaysDown => localized!(language, "集群不可用", "cluster stays down"),
-            Recovery::NodeStaysDown if self.verdict.severity() >= Verdict::NeedsOperator.severity() => {
+            Recovery::NodeStaysDown if self.verdict.severity() >= AnswerVerdict::NeedsOperator.severity() => {
                 localized!(language, "节点不可用", "node stays down")
             }
             Recovery::AfterRestart if numbers.troubled_nodes.iter().any(|node| node.restart.is_some()) => {

@@ -18,7 +18,7 @@ use suite::{Bilingual, Language, Suite, localized};
 use util::exit::{Exit, Failure};
 
 use crate::NS_PER_MS;
-use crate::answer::{Answer, Verdict};
+use crate::answer::{Answer, AnswerVerdict};
 use crate::calibration::{self, Calibration, Control, Failover, Saved};
 use crate::nodes;
 use crate::observation::{Observation, lost_writes};
@@ -188,7 +188,7 @@ impl Examiner {
             control,
         };
         verdict::decide(&mut answer, seen, yardstick);
-        if answer.verdict != Verdict::Unsafe {
+        if answer.verdict != AnswerVerdict::Unsafe {
             remove_data(directory);
         }
         // A violation stands even if the harness failed after it.
@@ -198,7 +198,7 @@ impl Examiner {
         {
             return Err(failure_of(&judgement.judged));
         }
-        if answer.verdict != Verdict::NotTested {
+        if answer.verdict != AnswerVerdict::NotTested {
             answer.notes.extend(limits(fitted));
         }
         Ok(answer)
@@ -345,7 +345,7 @@ fn without_control(row: &Row, failure: Failure) -> NotTested {
 
 /// Whether the row's own run has proved a violation that the control run has not.
 fn has_own_violation(answer: &Answer, control: &Control) -> bool {
-    answer.verdict == Verdict::Unsafe
+    answer.verdict == AnswerVerdict::Unsafe
         || answer.without_fault.iter().any(|violation| !control.violations.contains(violation))
 }
 

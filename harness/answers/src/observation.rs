@@ -8,7 +8,7 @@ use std::path::Path;
 use checker::history::Recording;
 use checker::properties::names::{CONVERGES, ISOLATION, LOST_COMMITS, STALE_READ};
 use checker::properties::{self, Harm};
-use checker::verdict::Verdict as CheckVerdict;
+use checker::verdict::Verdict;
 use judge::{Check, Covered, Item, Judgement, NODES_STAY_UP, RECOVERS, Recovery, Required};
 use nemesis::target::Effect;
 use rundir::exits::ExitExcuse;
@@ -233,7 +233,7 @@ fn violation(
     fault_from: Nanos,
     page: &Path,
 ) -> Option<ObservedViolation> {
-    let CheckVerdict::Violated(found) = &check.verdict else { return None };
+    let Verdict::Violated(found) = &check.verdict else { return None };
     if matches!(check.harm(), Harm::ClusterDown | Harm::NodeDown | Harm::StuckNode) {
         return None;
     }
@@ -333,7 +333,7 @@ fn numbers(
         ..Numbers::default()
     };
     // Only the check counts the updates within transactions.
-    if let (0, Some(CheckVerdict::Holds(coverage))) =
+    if let (0, Some(Verdict::Holds(coverage))) =
         (numbers.checked_writes, check(judgement, LOST_COMMITS).map(|check| &check.verdict))
     {
         numbers.checked_writes = if check(judgement, ISOLATION).is_some() { coverage.examined } else { 0 };
@@ -382,17 +382,17 @@ fn leader_changes(record: &RunRecord, window: FaultWindow) -> Option<u64> {
 pub(crate) fn lost_writes(judgement: &Judgement, anomalies: Option<&properties::Anomalies>) -> Option<u64> {
     if let Some(check) = check(judgement, LOST_COMMITS) {
         return match check.verdict {
-            CheckVerdict::Holds(_) => Some(0),
-            CheckVerdict::Violated(_) => Some(anomalies.map_or(0, |found| found.lost_updates).max(1)),
-            CheckVerdict::Inconclusive(_) => None,
+            Verdict::Holds(_) => Some(0),
+            Verdict::Violated(_) => Some(anomalies.map_or(0, |found| found.lost_updates).max(1)),
+            Verdict::Inconclusive(_) => None,
         };
     }
     let lost = anomalies.map(|found| found.reverted_keys + found.lost_elements);
     match check(judgement, CONVERGES)?.verdict {
         // The check lets any write to a register win, so it does not rule out a loss.
-        CheckVerdict::Holds(_) => lost,
+        Verdict::Holds(_) => lost,
         // Replicas that do not converge may have every write between them, and may still discard some.
-        CheckVerdict::Violated(_) => lost.filter(|lost| *lost > 0),
-        CheckVerdict::Inconclusive(_) => None,
+        Verdict::Violated(_) => lost.filter(|lost| *lost > 0),
+        Verdict::Inconclusive(_) => None,
     }
 }

@@ -9,8 +9,8 @@ use suite::{Language, localized};
 
 use crate::NS_PER_MS;
 use crate::answer::{
-    Answer, Data, FailingWrites, NodeReport, NodeReturn, Numbers, Outage, Restart, Service, Stall, Verdict,
-    Violation,
+    Answer, AnswerVerdict, Data, FailingWrites, NodeReport, NodeReturn, Numbers, Outage, Restart, Service,
+    Stall, Violation,
 };
 pub(crate) use crate::brief::duration;
 use crate::brief::{OUTAGE_MS_MIN, Tally, latency, rate};
@@ -30,7 +30,7 @@ impl Answer {
         if let Some(numbers) = self
             .numbers
             .as_ref()
-            .filter(|_| has_fault || self.verdict.severity() > Verdict::UnsafeWithoutFault.severity())
+            .filter(|_| has_fault || self.verdict.severity() > AnswerVerdict::UnsafeWithoutFault.severity())
         {
             let service = self.known_service(numbers);
             // The proof of a lost commit has the number of all lost updates.
@@ -41,7 +41,7 @@ impl Answer {
             lines.push(join([availability(&service, language), failures(numbers, language)], language));
             lines.extend(partial_outages(numbers, language));
             lines.push(slowdown(&service, language));
-            if matches!(self.verdict, Verdict::Stalls | Verdict::Unsafe)
+            if matches!(self.verdict, AnswerVerdict::Stalls | AnswerVerdict::Unsafe)
                 && numbers.recovery != Some(Recovery::ClusterStaysDown)
             {
                 lines.extend(self.stall.map(|kind| stall(kind, &service, language)));
@@ -101,14 +101,14 @@ impl Answer {
         // A run may show the same harm without the fault being to blame. `alike` then counts too few runs with that harm.
         let counts_harm = self.runs.iter().all(|run| run.data != self.data || run.verdict == self.verdict);
         let result = match (self.verdict, self.data.filter(|_| counts_harm)) {
-            (Verdict::Unsafe, Some(Data::Lost)) => {
+            (AnswerVerdict::Unsafe, Some(Data::Lost)) => {
                 localized!(
                     language,
                     "{runs} 次运行中有 {alike} 次丢失了写入。",
                     "Writes were lost in {alike} of {runs} runs."
                 )
             }
-            (Verdict::Unsafe, Some(Data::Stale)) => {
+            (AnswerVerdict::Unsafe, Some(Data::Stale)) => {
                 localized!(
                     language,
                     "{runs} 次运行中有 {alike} 次读到旧值。",

@@ -7,7 +7,7 @@
 use suite::scenario::Case;
 
 use crate::NS_PER_MS;
-use crate::answer::{Answer, Data, RunResult, Service, Stall, Verdict};
+use crate::answer::{Answer, AnswerVerdict, Data, RunResult, Service, Stall};
 use judge::NotTested;
 
 /// A race is run this often.
@@ -45,16 +45,16 @@ impl Series {
         let may_be_noise = self.failover_ns < NOISE_FREE_FAILOVER_NS;
         let is_transient = |run: &Answer| run.not_tested.as_ref().is_some_and(NotTested::may_be_transient);
         let is_wanted = match self.runs.as_slice() {
-            [run] if run.verdict == Verdict::NotTested => {
+            [run] if run.verdict == AnswerVerdict::NotTested => {
                 may_be_noise && is_transient(run) && !run.is_node_in_doubt
             }
-            runs if runs.iter().all(|run| run.verdict == Verdict::NotTested) => false,
+            runs if runs.iter().all(|run| run.verdict == AnswerVerdict::NotTested) => false,
             runs if self.is_race && runs.len() < RACE_RUNS => true,
             [run] => is_cut_short(run) || (may_be_noise && is_avoidable_stall(run)),
             [first, second] => {
                 let is_tied =
                     is_avoidable_stall(first) && !is_cut_short(first) && !is_avoidable_stall(second);
-                let is_unconfirmed = first.verdict == Verdict::NotTested && is_avoidable_stall(second);
+                let is_unconfirmed = first.verdict == AnswerVerdict::NotTested && is_avoidable_stall(second);
                 (is_tied && is_harmless(second)) || is_unconfirmed
             }
             _ => false,
@@ -65,7 +65,7 @@ impl Series {
                 // A longer fault shows whether the store gets around it in the end.
                 Some(service) => (2 * self.failover_ns)
                     .max(service.limit_ms.saturating_mul(NS_PER_MS) / 100 * PERCENT_OF_LIMIT),
-                None if first.verdict == Verdict::NotTested => 2 * self.failover_ns,
+                None if first.verdict == AnswerVerdict::NotTested => 2 * self.failover_ns,
                 None => self.failover_ns,
             }
         })
@@ -73,7 +73,7 @@ impl Series {
 
     /// The run that stands for the series. Of equal ones it is the last, whose fault has lasted longest.
     fn deciding_run(&self) -> Option<&Answer> {
-        let is_conclusive = |run: &&Answer| run.verdict != Verdict::NotTested && !is_cut_short(run);
+        let is_conclusive = |run: &&Answer| run.verdict != AnswerVerdict::NotTested && !is_cut_short(run);
         let mut tested: Vec<&Answer> = self.runs.iter().filter(is_conclusive).collect();
         if 2 * tested.iter().filter(|run| is_avoidable_stall(run)).count() < tested.len() {
             tested.retain(|run| !is_avoidable_stall(run));
@@ -88,7 +88,7 @@ pub(crate) fn combine(all: &[Series]) -> Option<Answer> {
     let deciding: Vec<&Answer> = all.iter().filter_map(Series::deciding_run).collect();
     // Of equal results, that of the ordinary case has the numbers that an operator will see.
     let worst = deciding.iter().rev().max_by_key(|run| badness(run))?;
-    let untested_worst_case = deciding.last().filter(|run| run.verdict == Verdict::NotTested);
+    let untested_worst_case = deciding.last().filter(|run| run.verdict == AnswerVerdict::NotTested);
     let in_doubt = all.iter().flat_map(Series::runs).find(|run| run.is_node_in_doubt);
     let undecided = in_doubt.or(untested_worst_case.copied());
     let mut answer = undecided.filter(|_| is_harmless(worst)).unwrap_or(worst).clone();
@@ -109,10 +109,10 @@ pub(crate) fn combine(all: &[Series]) -> Option<Answer> {
             }
         }
     }
-    if answer.verdict == Verdict::Safe && !answer.without_fault.is_empty() {
-        answer.verdict = Verdict::UnsafeWithoutFault;
+    if answer.verdict == AnswerVerdict::Safe && !answer.without_fault.is_empty() {
+        answer.verdict = AnswerVerdict::UnsafeWithoutFault;
     }
-    if answer.verdict != Verdict::NotTested {
+    if answer.verdict != AnswerVerdict::NotTested {
         answer.data = answer
             .data
             .max(answer.runs.iter().filter_map(|run| run.data).max().filter(|data| *data > Data::Kept));
@@ -126,11 +126,11 @@ fn badness(run: &Answer) -> impl Ord + use<> {
 
 /// Whether a run says that the fault has harmed no data.
 fn is_harmless(run: &Answer) -> bool {
-    matches!(run.verdict, Verdict::Safe | Verdict::UnsafeWithoutFault | Verdict::Stalls)
+    matches!(run.verdict, AnswerVerdict::Safe | AnswerVerdict::UnsafeWithoutFault | AnswerVerdict::Stalls)
 }
 
 fn is_avoidable_stall(run: &Answer) -> bool {
-    run.verdict == Verdict::Stalls && run.stall != Some(Stall::WithoutMajority)
+    run.verdict == AnswerVerdict::Stalls && run.stall != Some(Stall::WithoutMajority)
 }
 
 fn has_waited(service: &Service) -> bool {

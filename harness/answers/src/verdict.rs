@@ -9,7 +9,7 @@ use suite::scenario::{FaultModel, Majority, STILL_DOWN, Situation};
 use suite::{Bilingual, localized};
 
 use crate::NS_PER_MS;
-use crate::answer::{Answer, Data, Service, Stall, Verdict, Violation};
+use crate::answer::{Answer, AnswerVerdict, Data, Service, Stall, Violation};
 use crate::calibration::Control;
 use crate::injected::UnsyncedWrites;
 use crate::observation::{Observation, ObservedViolation};
@@ -42,26 +42,26 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
     let data = data(answer, &seen);
     let service = service(&seen, yardstick);
     answer.verdict = if !answer.violations.is_empty() {
-        Verdict::Unsafe
+        AnswerVerdict::Unsafe
     } else if seen.no_fault.is_some() {
         answer.not_tested = seen.no_fault;
-        Verdict::NotTested
+        AnswerVerdict::NotTested
     } else if needs_operator {
-        Verdict::NeedsOperator
+        AnswerVerdict::NeedsOperator
     } else if may_freeze_decide(&seen, yardstick) {
         answer.not_tested =
             Some(judge::NotTested::Undecided { why: judge::describe_freeze(seen.frozen_ms * NS_PER_MS) });
-        Verdict::NotTested
+        AnswerVerdict::NotTested
     } else {
         match seen.covered {
             Ok(covered) => without_harm(&covered, stall, answer),
             Err(reason) => {
                 answer.not_tested = Some(reason);
-                Verdict::NotTested
+                AnswerVerdict::NotTested
             }
         }
     };
-    if answer.verdict == Verdict::NotTested {
+    if answer.verdict == AnswerVerdict::NotTested {
         answer.is_node_in_doubt = seen.is_node_in_doubt;
         return;
     }
@@ -100,13 +100,13 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
 }
 
 /// The verdicts that say that the fault has harmed no data. They take the proof that harm would have been seen.
-fn without_harm(_: &Covered, stall: Option<Stall>, answer: &Answer) -> Verdict {
+fn without_harm(_: &Covered, stall: Option<Stall>, answer: &Answer) -> AnswerVerdict {
     if stall.is_some() {
-        Verdict::Stalls
+        AnswerVerdict::Stalls
     } else if !answer.without_fault.is_empty() {
-        Verdict::UnsafeWithoutFault
+        AnswerVerdict::UnsafeWithoutFault
     } else {
-        Verdict::Safe
+        AnswerVerdict::Safe
     }
 }
 

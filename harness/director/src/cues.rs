@@ -23,7 +23,7 @@ pub enum Cue {
     Fault(FaultTime),
     /// Ends the fault of this number.
     Heal(u64),
-    /// Waits until the timeline has carried the step out. The step has its own timeout.
+    /// Waits until the event loop has carried the step out. The step has its own timeout.
     Writes(WritesStep),
 }
 

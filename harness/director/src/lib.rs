@@ -1,6 +1,6 @@
 //! Decides the next action of a run, as a pure state machine in virtual time.
 //!
-//! The timeline tells [`Director::handle`] what happened and when ([`DirectorEvent`]), and carries out the
+//! The event loop tells [`Director::handle`] what happened and when ([`DirectorEvent`]), and carries out the
 //! commands that come back ([`DirectorCommand`]), in order. [`Director::next_due`] says when to call again if
 //! nothing happens. The director holds no clock, socket or file, so every phase change and every pacing
 //! decision can be tested with plain numbers, without a cluster.
@@ -10,7 +10,7 @@
 //! 1. Warm-up: the clients work without faults, to show that the cluster can be tested at all.
 //! 2. Faults: faults begin at their planned times or when their [`Cues`] are due, or the [`player`] takes the
 //!    steps of a scenario.
-//! 3. Healing: the timeline undoes all faults.
+//! 3. Healing: the event loop undoes all faults.
 //! 4. Recovery: the clients work until the cluster shows progress or its time is over. Progress requires a
 //!    write, because a deposed leader can still answer a read.
 //! 5. Settling: the clients pause while the replicas catch up, so that lag is not mistaken for a lost write.
@@ -24,11 +24,13 @@
 //!
 //! * Each client has at most one call open.
 //! * A freeze of the recording process shortens no phase, no fault and no wait of a step.
-//! * The director never looks into a planned fault. The timeline and `nemesis` decide whether and where it is
+//! * The director never looks into a planned fault. The event loop and `nemesis` decide whether and where it is
 //!   installed. Its duration counts from [`DirectorEvent::Installed`], so a slow installation does not
 //!   shorten it.
 //! * The director gives no verdict. If progress or a final read is missing, the run still completes, and the
 //!   judge finds that in the recorded files.
+
+#![forbid(unsafe_code)]
 
 mod clients;
 mod cues;
@@ -167,7 +169,7 @@ pub enum DirectorEvent {
     TimeIsUp,
 }
 
-/// A command for the timeline.
+/// A command for the event loop.
 #[derive(Clone, Debug, PartialEq)]
 pub enum DirectorCommand {
     /// Record the invocation and send the call.
@@ -240,8 +242,8 @@ pub struct Director {
     is_held: bool,
     /// How many times the first fault still waits for [`DirectorEvent::Prepared`].
     preparations: u32,
-    /// Whether the phase cannot end before the timeline has answered a command.
-    awaits_timeline: bool,
+    /// Whether the phase cannot end before the event loop has answered a command.
+    awaits_event_loop: bool,
 }
 
 impl Director {
@@ -260,7 +262,7 @@ impl Director {
             player: None,
             is_held: false,
             preparations: 0,
-            awaits_timeline: false,
+            awaits_event_loop: false,
             cues: Cues::default(),
             writes: WriteControl::default(),
         }
@@ -326,7 +328,7 @@ impl Director {
         has_faults.then(|| self.cues.awaited().chain(of_steps)).into_iter().flatten()
     }
 
-    /// The things that the timeline should poll as often as it can.
+    /// The things that the event loop should poll as often as it can.
     pub fn wants(&self) -> WatchList {
         match (&self.player, self.phases.phase()) {
             (Some((player, _)), Phase::Faults) => player.wants(),
@@ -401,7 +403,7 @@ impl Director {
             },
             DirectorEvent::Intervened { has_acted } => self.intervened(now, has_acted, actions),
             DirectorEvent::Readers(readers) => {
-                self.awaits_timeline = false;
+                self.awaits_event_loop = false;
                 self.clients.set_readers(readers);
                 if self.clients.reread(now) {
                     self.phases.restart(now);
@@ -440,7 +442,7 @@ impl Director {
 
     /// When to come back with [`DirectorEvent::Due`] if nothing else happens.
     pub fn next_due(&self, now: Nanos) -> Option<Nanos> {
-        let is_waiting = self.is_holding() || self.is_preparing(now) || self.awaits_timeline;
+        let is_waiting = self.is_holding() || self.is_preparing(now) || self.awaits_event_loop;
         let phase = if is_waiting { None } else { self.phases.next_due(&self.settings) };
         let call = match self.pause_end(now) {
             Some(end) => Some(self.phases.time_after(end)),
@@ -469,7 +471,7 @@ impl Director {
         if self.clients.final_reads_done() && self.clients.read_differences_again(again_at) {
             self.phases.restart(again_at);
         } else if self.settings.rereads && self.clients.begin_rereads() {
-            self.awaits_timeline = true;
+            self.awaits_event_loop = true;
             actions.push(DirectorCommand::ChooseReaders);
         } else if self.clients.final_reads_done() && self.clients.reread(now) {
             self.phases.restart(now);
@@ -480,7 +482,7 @@ impl Director {
     }
 
     fn intervened(&mut self, now: Nanos, has_acted: bool, actions: &mut Vec<DirectorCommand>) {
-        self.awaits_timeline = false;
+        self.awaits_event_loop = false;
         if has_acted {
             self.phases.restart(now);
         } else if self.phases.phase() == Phase::Recovery {
@@ -631,7 +633,7 @@ impl Director {
     /// Does what is due at `now`: phase changes first, then faults, then calls.
     fn advance(&mut self, now: Nanos, actions: &mut Vec<DirectorCommand>) {
         match self.phases.phase() {
-            _ if self.awaits_timeline => {}
+            _ if self.awaits_event_loop => {}
             Phase::WarmUp if self.is_preparing(now) => {}
             Phase::WarmUp if self.phases.warm(now, &self.settings) => self.begin_faults(now, actions),
             Phase::WarmUp if self.phases.lasted(now) >= self.settings.warm_up_limit => {
@@ -646,7 +648,7 @@ impl Director {
                 if self.phases.has_written() {
                     self.settle(now, actions);
                 } else {
-                    self.awaits_timeline = true;
+                    self.awaits_event_loop = true;
                     actions.push(DirectorCommand::Intervene);
                 }
             }

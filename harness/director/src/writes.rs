@@ -11,7 +11,7 @@ use suite::WritesStep;
 pub(super) struct WriteControl {
     /// The faults that were asked for, and are neither installed nor skipped yet.
     installing: BTreeSet<u64>,
-    /// The step that the timeline is carrying out.
+    /// The step that the event loop is carrying out.
     open: Option<WritesStep>,
     /// The end of the last pause. It is unknown, and so `Nanos::MAX`, until the last write before the pause has ended.
     paused_until: Nanos,
@@ -26,7 +26,7 @@ impl WriteControl {
         self.installing.remove(&id);
     }
 
-    /// Takes note of the step whose turn it is. Returns whether the timeline is to begin it now.
+    /// Takes note of the step whose turn it is. Returns whether the event loop is to begin it now.
     pub(super) fn begins(&mut self, step: WritesStep, has_open_writes: bool) -> bool {
         if self.open.is_some() || !self.installing.is_empty() {
             return false;

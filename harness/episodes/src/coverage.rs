@@ -18,7 +18,7 @@ use super::situations::PairCounts;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub struct Coverage {
+pub struct HuntCoverage {
     pub points: BTreeMap<String, PointCoverage>,
     /// How often each fault has hit a node in each situation. A pair that the store allows is listed even with 0.
     #[serde(skip_serializing_if = "PairCounts::is_empty")]
@@ -67,7 +67,7 @@ struct Pair {
     moment: &'static str,
     /// The number of the fault in the plan.
     fault_id: u64,
-    /// The key of this pair in [`Coverage::pairs`].
+    /// The key of this pair in [`HuntCoverage::pairs`].
     name: String,
 }
 
@@ -97,7 +97,7 @@ pub(super) fn untried_pairs(plan: &FaultPlan, tried: &BTreeSet<String>) -> usize
     names.difference(tried).count()
 }
 
-impl Coverage {
+impl HuntCoverage {
     /// What one run adds.
     pub fn from_run(plan: &Plan, record: &RunRecord, spans: &[FaultSpan]) -> Self {
         let mut coverage = Self::default();
@@ -151,7 +151,7 @@ impl Coverage {
     }
 
     /// Adds the coverage of later episodes.
-    pub fn add(&mut self, other: Coverage) {
+    pub fn add(&mut self, other: HuntCoverage) {
         for (name, theirs) in other.points {
             let mine = self.point(&name);
             add_counts(&mut mine.passes, theirs.passes);

@@ -8,7 +8,7 @@ use rand::seq::{IndexedRandom, SliceRandom};
 use rand_chacha::ChaCha12Rng;
 use rundir::{CrashEffect, Stage};
 
-use super::coverage::{Coverage, PointCoverage};
+use super::coverage::{HuntCoverage, PointCoverage};
 use super::exercised::sum;
 use super::fault_patterns::round;
 use super::method::Method;
@@ -27,8 +27,8 @@ pub struct CrashPointChoice {
 /// Everything that the choice depends on.
 pub struct CrashPointChooser<'a> {
     pub options: &'a PointOptions,
-    pub all_hunts: &'a Coverage,
-    pub this_hunt: &'a Coverage,
+    pub all_hunts: &'a HuntCoverage,
+    pub this_hunt: &'a HuntCoverage,
     pub stages: &'a [Stage],
     /// The faults to leave out.
     pub banned: &'a [String],

@@ -6,6 +6,8 @@
 //! Start reading at `subject`, which is the fixed part of all episodes, at `situations`, which is what they cover, and at `episode`,
 //! which draws the rest from `fault_patterns.yaml`.
 
+#![forbid(unsafe_code)]
+
 pub mod calibration;
 pub mod coverage;
 pub mod crash_points;

@@ -8,6 +8,8 @@
 //! by what they say.
 //! Deliberately absent: files and clocks, and a second parser: `checker::trace` reads the lines, and keeps them packed for its checks.
 
+#![forbid(unsafe_code)]
+
 pub mod checks;
 mod event;
 mod follower;

@@ -12,7 +12,7 @@ use judge::RECOVERS;
 use util::exit::Failure;
 use yaml::diagnostics::Diagnostics;
 
-use super::cause::{Cause, NEVER_FORMS, NODE_STAYS_DOWN, WRONG_VALUE};
+use super::cause::{FindingCause, NEVER_FORMS, NODE_STAYS_DOWN, WRONG_VALUE};
 use super::finding::Finding;
 use super::found;
 use super::id::{self, ANY, covers};
@@ -104,7 +104,7 @@ impl Accepted {
     }
 
     /// Decides about one of the findings of a hunt.
-    pub fn decide(&self, cause: &Cause, all: &[Finding]) -> Decision {
+    pub fn decide(&self, cause: &FindingCause, all: &[Finding]) -> Decision {
         if let Some(entry) = self.entry_for(&cause.id) {
             return Decision { reason: Some(entry.reason.clone()), ..Decision::default() };
         }
@@ -113,7 +113,7 @@ impl Accepted {
     }
 
     /// A hint at a line whose id differs only in its hash, perhaps because a source line has moved.
-    fn similar_line(&self, cause: &Cause) -> Option<String> {
+    fn similar_line(&self, cause: &FindingCause) -> Option<String> {
         let readable = id::readable_part(&cause.id)?;
         if cause.location.is_none() || readable == id::WITHOUT_WORDS {
             return None;

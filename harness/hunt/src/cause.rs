@@ -51,7 +51,7 @@ pub(super) fn rests_on_unconfirmed_outage(violated: &[&Check], record: &RunRecor
 /// The kind of a wrong value. A lost write causes stale reads too, so it comes later in the order and wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Anomaly {
+pub enum ValueAnomaly {
     /// A read returned an old value, and no loss is proven.
     StaleRead,
     /// The audit has found a replica that lacks a key, or differs from the others.
@@ -59,7 +59,7 @@ pub enum Anomaly {
     LostWrite,
 }
 
-impl Anomaly {
+impl ValueAnomaly {
     /// The lasting damage that a harm proves, if no stale read can explain it.
     pub(super) fn lasting(harm: Harm) -> Option<Self> {
         match harm {
@@ -82,7 +82,7 @@ pub enum Trigger {
 
 /// The cause of one occurrence, or of the finding that it is the example of.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Cause {
+pub struct FindingCause {
     /// The name of the finding, for the file of accepted findings.
     pub id: String,
     #[serde(rename = "weight")]
@@ -120,7 +120,7 @@ pub struct Cause {
     pub is_after_graceful_stops: bool,
     /// For a wrong value, the worst anomaly among the occurrences.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub anomaly: Option<Anomaly>,
+    pub anomaly: Option<ValueAnomaly>,
     /// The worst thing that the audit of the example has proven about a replica.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub damage: Option<ReplicaDamage>,
@@ -155,7 +155,7 @@ pub(super) fn faults_of(class: &str) -> Vec<String> {
 }
 
 /// The causes that a hunt would find in a recorded run. A run that was killed has none.
-pub fn of_run(judgement: &Judgement) -> Vec<Cause> {
+pub fn of_run(judgement: &Judgement) -> Vec<FindingCause> {
     let Judgement { judged, recorded, plan, .. } = judgement;
     let Some(record) = &recorded.record else { return Vec::new() };
     let subject = Subject::from_suite(plan.suite.clone(), "");
@@ -202,33 +202,34 @@ pub(super) struct FailedRun<'a> {
 impl FailedRun<'_> {
     /// The causes of these violations, of which the worst comes first. Each different message of its check is a cause, so that an
     /// accepted one hides no other.
-    pub(super) fn causes(&self, violated: &[&Check], after_seconds: f64) -> Option<Vec<Cause>> {
+    pub(super) fn causes(&self, violated: &[&Check], after_seconds: f64) -> Option<Vec<FindingCause>> {
         let mut causes = self.causes_of_worst(violated, after_seconds)?;
         let loss = self.loss(violated, after_seconds);
         for cause in causes.iter_mut().filter(|cause| cause.symptom == WRONG_VALUE) {
             if let Some(loss) = loss.as_ref().filter(|loss| loss.needs == cause.needs) {
                 cause.anomaly = loss.anomaly;
             } else if violated.iter().any(|check| check.harm() == Harm::StaleRead) {
-                cause.anomaly = Some(Anomaly::StaleRead);
+                cause.anomaly = Some(ValueAnomaly::StaleRead);
             }
         }
         Some(causes)
     }
 
     /// A lost write or a wrong replica that may need other faults than the `first` wrong value of the run, and so may be another bug.
-    pub(super) fn later_loss(&self, violated: &[&Check], first: &Cause) -> Option<Cause> {
+    pub(super) fn later_loss(&self, violated: &[&Check], first: &FindingCause) -> Option<FindingCause> {
         let loss = self.loss(violated, first.first_after_seconds)?;
         (first.symptom == WRONG_VALUE && first.needs != loss.needs).then_some(loss)
     }
 
-    fn loss(&self, violated: &[&Check], after_seconds: f64) -> Option<Cause> {
-        let lasting = violated.iter().filter_map(|check| Some((*check, Anomaly::lasting(check.harm())?)));
+    fn loss(&self, violated: &[&Check], after_seconds: f64) -> Option<FindingCause> {
+        let lasting =
+            violated.iter().filter_map(|check| Some((*check, ValueAnomaly::lasting(check.harm())?)));
         let (check, anomaly) = lasting.min_by_key(|(_, anomaly)| Reverse(*anomaly))?;
         let cause = self.causes_of_worst(&[check], after_seconds)?.pop()?;
-        Some(Cause { anomaly: Some(anomaly), ..cause })
+        Some(FindingCause { anomaly: Some(anomaly), ..cause })
     }
 
-    fn causes_of_worst(&self, violated: &[&Check], after_seconds: f64) -> Option<Vec<Cause>> {
+    fn causes_of_worst(&self, violated: &[&Check], after_seconds: f64) -> Option<Vec<FindingCause>> {
         let severity = Severity::of(violated.first()?.harm());
         // A node that has crashed says more about an outage than the outage does.
         let exit =
@@ -261,7 +262,7 @@ impl FailedRun<'_> {
             RECOVERS if self.record.has_recovered() => (NODE_STAYS_DOWN, false),
             name => (name, severity == Severity::BrokenRule),
         };
-        let mut cause = Cause {
+        let mut cause = FindingCause {
             id: String::new(),
             severity,
             symptom: symptom.to_owned(),
@@ -371,7 +372,12 @@ impl FailedRun<'_> {
     }
 
     /// A copy of `cause` for each message of the store, if this check is about messages.
-    fn with_messages(&self, cause: &Cause, check: &Check, found: &Counterexample) -> Vec<Cause> {
+    fn with_messages(
+        &self,
+        cause: &FindingCause,
+        check: &Check,
+        found: &Counterexample,
+    ) -> Vec<FindingCause> {
         let Ok(dir) = RunDir::open(&self.judged.directory) else { return Vec::new() };
         let exits = Vec::from_iter(self.record.unexpected_exits());
         let of_exit = |exit| {
@@ -419,10 +425,10 @@ impl FailedRun<'_> {
     }
 }
 
-impl Cause {
+impl FindingCause {
     /// The causes in `with_messages` that have different ids, or this one if there is no message.
-    fn or_distinct(self, with_messages: Vec<Cause>) -> Vec<Cause> {
-        let mut causes: Vec<Cause> = Vec::new();
+    fn or_distinct(self, with_messages: Vec<FindingCause>) -> Vec<FindingCause> {
+        let mut causes: Vec<FindingCause> = Vec::new();
         for one in with_messages {
             if causes.len() < MESSAGES_MAX && causes.iter().all(|known| known.id != one.id) {
                 causes.push(one);
@@ -431,9 +437,9 @@ impl Cause {
         if causes.is_empty() { vec![self] } else { causes }
     }
 
-    pub(super) fn with_message(&self, message: StoreMessage) -> Cause {
+    pub(super) fn with_message(&self, message: StoreMessage) -> FindingCause {
         let StoreMessage { line, message, location, is_distinctive } = message;
-        let mut cause = Cause {
+        let mut cause = FindingCause {
             symptom: symptom(&line),
             message: Some(message),
             location,
@@ -446,7 +452,7 @@ impl Cause {
 
     /// Copies the count, the time of discovery, the strategy and the workloads from the `earlier` cause that
     /// this cause replaces.
-    pub(super) fn take_history_of(&mut self, earlier: &Cause) {
+    pub(super) fn take_history_of(&mut self, earlier: &FindingCause) {
         (self.count, self.first_after_seconds) = (earlier.count, earlier.first_after_seconds);
         self.found_by.clone_from(&earlier.found_by);
         self.workloads.clone_from(&earlier.workloads);
@@ -454,12 +460,12 @@ impl Cause {
 
     /// Whether it shows a lost write or a wrong replica, and not only a stale read.
     pub(super) fn has_lost_data(&self) -> bool {
-        self.anomaly > Some(Anomaly::StaleRead)
+        self.anomaly > Some(ValueAnomaly::StaleRead)
     }
 
     /// Whether reads are stale without any fault. That shows in most episodes, and ends them before any other bug can.
     pub(super) fn is_stale_without_faults(&self) -> bool {
-        self.needs.is_empty() && self.anomaly == Some(Anomaly::StaleRead)
+        self.needs.is_empty() && self.anomaly == Some(ValueAnomaly::StaleRead)
     }
 
     /// Whether the finding needs this class of faults, and not only its suite. A title names no other class.

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use nemesis::traits::FaultClass;
 
-use super::cause::{Anomaly, Cause};
+use super::cause::{FindingCause, ValueAnomaly};
 use super::finding::Finding;
 
 /// The findings, the worst first. An occurrence without a cause is a finding of its own.
@@ -15,7 +15,7 @@ pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
     occurrences.sort_by_key(rank_as_example);
     let mut findings: Vec<Finding> = Vec::new();
     // The position of a finding with the run and the anomaly of each of its occurrences.
-    let mut counted: Vec<(usize, String, Option<Anomaly>)> = Vec::new();
+    let mut counted: Vec<(usize, String, Option<ValueAnomaly>)> = Vec::new();
     let mut worse_examples: BTreeMap<usize, Finding> = BTreeMap::new();
     for occurrence in occurrences {
         let Some(cause) = &occurrence.cause else {
@@ -34,12 +34,12 @@ pub(super) fn findings_of(mut occurrences: Vec<Finding>) -> Vec<Finding> {
             continue;
         };
         // A stale read and a lost write in one run are one occurrence of one finding, or one each of two.
-        let is_counted = |(position, run, anomaly): &(usize, String, Option<Anomaly>)| {
+        let is_counted = |(position, run, anomaly): &(usize, String, Option<ValueAnomaly>)| {
             *position == at && *run == occurrence.directory && *anomaly != cause.anomaly
         };
         let is_worse = cause.anomaly > known.anomaly;
         let count = if counted.iter().any(is_counted) { 0 } else { cause.count };
-        known.add(&Cause { count, ..cause.clone() });
+        known.add(&FindingCause { count, ..cause.clone() });
         counted.push((at, occurrence.directory.clone(), cause.anomaly));
         if is_worse {
             worse_examples.insert(at, occurrence);
@@ -99,14 +99,14 @@ pub(super) fn milliseconds(seconds: f64) -> u64 {
 
 /// For each rare fault class, whether it came before the violation. An occurrence after a kill is a better
 /// example than one that needs a disk to fail.
-fn rarity(cause: &Cause) -> [bool; FaultClass::RARE.len()] {
+fn rarity(cause: &FindingCause) -> [bool; FaultClass::RARE.len()] {
     FaultClass::RARE.map(|class| cause.fault_classes.contains_key(class.id))
 }
 
 impl Finding {
     /// Shows the run of another occurrence. The id, the count and all else that is about the occurrences together stay.
     fn take_example(&mut self, example: Finding) {
-        let cause = self.cause.take().zip(example.cause).map(|(all, run)| Cause {
+        let cause = self.cause.take().zip(example.cause).map(|(all, run)| FindingCause {
             has_come_without_stalls: !run.stalled_places.is_empty()
                 && (all.is_seen_without_stalls() || run.has_come_without_stalls),
             damage: run.damage,
@@ -139,15 +139,15 @@ impl Finding {
     }
 }
 
-impl Cause {
+impl FindingCause {
     /// Whether an occurrence that is no simpler may have this cause.
-    pub(super) fn explains(&self, other: &Cause) -> bool {
+    pub(super) fn explains(&self, other: &FindingCause) -> bool {
         let shares_faults = match (self.needs.is_empty(), other.needs.is_empty()) {
             (true, true) => true,
             // A bug that needs no fault shows under any fault too, but only with the calls that it needs.
             (true, false) => match (self.anomaly, other.anomaly) {
                 // Every workload reads, but no stale read loses a write.
-                (Some(Anomaly::StaleRead), Some(anomaly)) => anomaly == Anomaly::StaleRead,
+                (Some(ValueAnomaly::StaleRead), Some(anomaly)) => anomaly == ValueAnomaly::StaleRead,
                 // An episode goes on past such a finding, so a later loss in it is likely to be another bug.
                 _ if other.has_lost_data() && !self.has_lost_data() => false,
                 _ => !self.workloads.is_disjoint(&other.workloads),
@@ -162,7 +162,7 @@ impl Cause {
         self.has_symptom_of(other) && (self.is_distinctive || shares_faults)
     }
 
-    pub(super) fn has_symptom_of(&self, other: &Cause) -> bool {
+    pub(super) fn has_symptom_of(&self, other: &FindingCause) -> bool {
         match (&self.message, &other.message) {
             (Some(mine), Some(theirs)) => mine == theirs && self.location == other.location,
             _ => self.symptom == other.symptom,
@@ -170,7 +170,7 @@ impl Cause {
     }
 
     /// Whether its suite has passed without a class of faults that did not come before `other`.
-    fn needs_more_than(&self, other: &Cause) -> bool {
+    fn needs_more_than(&self, other: &FindingCause) -> bool {
         self.needs.iter().any(|class| {
             self.proven_needs.is_some()
                 && self.is_proven(class)
@@ -184,24 +184,24 @@ impl Cause {
     /// Nearly every episode has a bad network or a snapshot, so one shared class says little. A bug in the recovery and a bug in
     /// the replication would otherwise become one finding, whose id has only that class. If the shared class is in fact enough,
     /// the two join as soon as the reducer has dropped the other classes from one of them.
-    fn differs_by_a_crash(&self, other: &Cause) -> bool {
-        let has_crash = |cause: &Cause| {
+    fn differs_by_a_crash(&self, other: &FindingCause) -> bool {
+        let has_crash = |cause: &FindingCause| {
             [FaultClass::KILL, FaultClass::POWER_FAILURE].iter().any(|class| cause.needs.contains(class.id))
         };
-        let has_own_class = |cause: &Cause, other: &Cause| {
+        let has_own_class = |cause: &FindingCause, other: &FindingCause| {
             cause.needs.difference(&other.needs).any(|class| class != FaultClass::STALL.id)
         };
         has_crash(self) != has_crash(other) && has_own_class(self, other) && has_own_class(other, self)
     }
 
     /// Whether `other` shows a worse loss than this, after a fault that can do that by itself.
-    fn would_hide_loss(&self, other: &Cause) -> bool {
+    fn would_hide_loss(&self, other: &FindingCause) -> bool {
         let is_only_in_other =
             |class: &FaultClass| other.needs.contains(class.id) && !self.fault_classes.contains_key(class.id);
         other.anomaly > self.anomaly && other.has_lost_data() && FaultClass::RARE.iter().any(is_only_in_other)
     }
 
-    fn add(&mut self, other: &Cause) {
+    fn add(&mut self, other: &FindingCause) {
         self.count = self.count.saturating_add(other.count);
         self.severity = self.severity.min(other.severity);
         self.is_after_graceful_stops &= other.is_after_graceful_stops;

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use judge::NODES_STAY_UP;
 use serde::{Deserialize, Serialize};
 
-use super::cause::Cause;
+use super::cause::FindingCause;
 use super::lifecycle::{FailureRate, FindingState};
 use super::severity::Severity;
 use super::true_speed::TrueSpeed;
@@ -31,7 +31,7 @@ pub struct Finding {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub true_speed: Option<TrueSpeed>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub cause: Option<Cause>,
+    pub cause: Option<FindingCause>,
     /// The reason for which it is accepted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<String>,
@@ -113,7 +113,7 @@ impl Finding {
 
     /// Whether it shows a lost write or a wrong replica.
     pub fn has_lost_data(&self) -> bool {
-        self.cause.as_ref().is_some_and(Cause::has_lost_data)
+        self.cause.as_ref().is_some_and(FindingCause::has_lost_data)
     }
 
     /// Whether no fault came before the violation.

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use nemesis::traits::FaultClass;
 
-use super::cause::Cause;
+use super::cause::FindingCause;
 
 /// Stands in an id for the fault classes of a finding that needs none.
 const NO_FAULT: &str = "no-fault";
@@ -51,7 +51,7 @@ pub(super) fn short_hash(text: &str) -> String {
     format!("{:08x}", u32::from_be_bytes([hash[0], hash[1], hash[2], hash[3]]))
 }
 
-impl Cause {
+impl FindingCause {
     /// Gives it the id of its message or symptom, and of its needs.
     pub(super) fn name(&mut self) {
         self.id = match &self.message {

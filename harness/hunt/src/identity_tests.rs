@@ -6,7 +6,7 @@ use std::path::Path;
 use judge::store_message::StoreMessage;
 
 use super::accepted::{Accepted, Decision};
-use super::cause::Cause;
+use super::cause::FindingCause;
 use super::dedup;
 use super::finding::Finding;
 use super::keep_going_tests::finding;
@@ -97,7 +97,8 @@ fn the_id_of_a_line_that_follows_every_panic_still_accepts_one_panic() {
     let panic = |reason: &str| {
         let read = |line: &str| StoreMessage::from_line(Path::new("/nowhere"), line);
         let former = crash(ADVICE);
-        let renamed = |cause: &Cause| cause.with_message(read(reason)).with_former_message(read(ADVICE));
+        let renamed =
+            |cause: &FindingCause| cause.with_message(read(reason)).with_former_message(read(ADVICE));
         Finding { cause: former.cause.as_ref().map(renamed), ..former }
     };
     let both = [panic("panic: the key file is corrupt"), panic("panic: the log has a gap")];

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use episodes::coverage::{Coverage, PointCoverage};
+use episodes::coverage::{HuntCoverage, PointCoverage};
 use episodes::crash_points::CrashPointChooser;
 use episodes::episode::{self, Guide};
 use episodes::options::SearchOptions;
@@ -12,7 +12,7 @@ use rand::SeedableRng;
 use rundir::Stage;
 use suite::FaultStep;
 
-use super::cause::Cause;
+use super::cause::FindingCause;
 use super::finding::Finding;
 use super::id::covers;
 use super::severity::Severity;
@@ -22,7 +22,7 @@ const TUNED: &SearchOptions = &SearchOptions::TUNED;
 
 pub(super) fn finding(symptom: &str, classes: &[&str], workload: &str) -> Finding {
     let is_distinctive = symptom != "wrong-value";
-    let mut cause = Cause {
+    let mut cause = FindingCause {
         id: String::new(),
         severity: if is_distinctive { Severity::NodeDown } else { Severity::WrongAnswer },
         symptom: symptom.to_owned(),
@@ -161,7 +161,7 @@ fn steps(subject: &Subject, seed: u64, guide: &Guide) -> Vec<String> {
 
 #[test]
 fn points_that_were_not_hit_come_first() {
-    let mut coverage = Coverage::default();
+    let mut coverage = HuntCoverage::default();
     for number in 0..20 {
         let passes = [("run".to_owned(), 5)].into();
         let hits = (number < 10).then(|| ("run kill before".to_owned(), 1)).into_iter().collect();

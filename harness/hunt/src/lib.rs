@@ -5,6 +5,8 @@
 //!
 //! Start reading at `search/scheduler.rs`, which divides the time of a hunt.
 
+#![forbid(unsafe_code)]
+
 pub mod accepted;
 pub mod cause;
 mod dedup;

@@ -5,7 +5,9 @@ use judge::{Check, Required, harm_of};
 use nemesis::traits::FaultClass;
 use util::files::shown;
 
-use super::cause::{Anomaly, Cause, FailedRun, rests_on_unconfirmed_outage, symptom_of, violated_checks};
+use super::cause::{
+    FailedRun, FindingCause, ValueAnomaly, rests_on_unconfirmed_outage, symptom_of, violated_checks,
+};
 use super::finding::Finding;
 use super::severity::Severity;
 use super::true_speed::{TrueSpeed, is_refusal_of_own_files};
@@ -85,7 +87,7 @@ impl Finding {
     /// A removed member is stale for ever, so its answer to a final read proves no loss there. The audit reads only current replicas.
     pub(super) fn separate_from_stale_reads(&mut self) {
         let is_audited = self.violated.iter().any(|(check, _)| check == judge::AUDIT);
-        let has = |cause: &Cause, class: &FaultClass| cause.fault_classes.contains_key(class.id);
+        let has = |cause: &FindingCause, class: &FaultClass| cause.fault_classes.contains_key(class.id);
         let Some(cause) = self.cause.as_mut().filter(|cause| cause.has_lost_data()) else {
             return;
         };
@@ -93,7 +95,7 @@ impl Finding {
             && has(cause, &FaultClass::MEMBERS)
             && !FaultClass::RARE.iter().any(|class| has(cause, class))
         {
-            cause.anomaly = Some(Anomaly::StaleRead);
+            cause.anomaly = Some(ValueAnomaly::StaleRead);
         } else {
             self.leave_out_reads();
         }
@@ -101,7 +103,7 @@ impl Finding {
 
     /// Makes a lost write independent of the wrong reads in its run, which may have another cause. Its suite then checks only the loss.
     fn leave_out_reads(&mut self) {
-        if self.violated.iter().any(|(check, _)| Anomaly::lasting(harm_of(check)).is_some()) {
+        if self.violated.iter().any(|(check, _)| ValueAnomaly::lasting(harm_of(check)).is_some()) {
             self.violated.retain(|(check, _)| !harm_of(check).may_be_stale_read());
         }
     }

@@ -8,7 +8,7 @@ use std::fs::{self, File};
 use std::io;
 use std::path::{Path, PathBuf};
 
-use episodes::coverage::Coverage;
+use episodes::coverage::HuntCoverage;
 use runs::StoreMatch;
 use runs::part::Part;
 use util::exit::Failure;
@@ -176,8 +176,8 @@ pub fn near(out: &Path) -> Vec<StoredResult> {
 }
 
 /// The coverage of all hunts of this subject whose results lie in this folder, with the newest calibration.
-pub fn coverage(folder: &Path, subject: &str) -> Coverage {
-    let mut coverage = Coverage::default();
+pub fn coverage(folder: &Path, subject: &str) -> HuntCoverage {
+    let mut coverage = HuntCoverage::default();
     for stored in read_all(below(folder, 1)).into_iter().filter(|result| result.summary.subject == subject) {
         coverage.add(stored.summary.coverage);
     }

@@ -6,7 +6,7 @@
 use judge::{ReplicaDamage, harm_of};
 use nemesis::traits::FaultClass;
 
-use super::cause::{Anomaly, Cause, Trigger};
+use super::cause::{FindingCause, Trigger, ValueAnomaly};
 use super::finding::Finding;
 use super::severity::Severity;
 
@@ -61,7 +61,7 @@ fn has_same_cause(one: &Finding, other: &Finding) -> bool {
 }
 
 /// Whether the same fault at the same crash point, and nothing else, has caused both.
-fn needs_same_crash_point(one: &Cause, other: &Cause) -> bool {
+fn needs_same_crash_point(one: &FindingCause, other: &FindingCause) -> bool {
     (one.faults, other.faults) == (1, 1)
         && one.point.is_some()
         && (&one.point, &one.fault_classes) == (&other.point, &other.fault_classes)
@@ -69,34 +69,34 @@ fn needs_same_crash_point(one: &Cause, other: &Cause) -> bool {
 
 /// Whether reads that are `stale` without any fault are enough for all violations of a finding.
 /// A finding with a worse anomaly is never merged into such reads, because they would hide its lost write.
-fn may_be_stale_read(finding: &Finding, stale: &Cause) -> bool {
+fn may_be_stale_read(finding: &Finding, stale: &FindingCause) -> bool {
     stale.is_stale_without_faults()
         && finding.cause.as_ref().is_some_and(|cause| cause.anomaly.is_none())
         && matches!(&finding.violated[..], [(check, _)] if harm_of(check).may_be_stale_read())
 }
 
 /// Whether the run of a finding also broke this internal rule, which needs a fault of the same class.
-fn breaks_rule(finding: &Finding, rule: &Cause) -> bool {
+fn breaks_rule(finding: &Finding, rule: &FindingCause) -> bool {
     rule.severity == Severity::BrokenRule && also_violates(finding, &rule.symptom, rule)
 }
 
 /// Whether `damage` is a wrong replica that needs a fault of the same class as `finding`, and the run of
 /// `finding` also failed the audit. A finding with a crash message never counts, because a crash in the same
 /// run is another bug as often as not.
-fn damages_replica(finding: &Finding, damage: &Cause) -> bool {
-    damage.anomaly == Some(Anomaly::WrongReplica)
+fn damages_replica(finding: &Finding, damage: &FindingCause) -> bool {
+    damage.anomaly == Some(ValueAnomaly::WrongReplica)
         && finding.cause.as_ref().is_some_and(|cause| cause.message.is_none())
         && also_violates(finding, judge::AUDIT, damage)
 }
 
 /// Whether the run of a finding violated this check too, after a fault of a class that came before `other`.
-fn also_violates(finding: &Finding, check: &str, other: &Cause) -> bool {
+fn also_violates(finding: &Finding, check: &str, other: &FindingCause) -> bool {
     let mut classes = finding.cause.iter().flat_map(|cause| cause.fault_classes.keys());
     finding.violated.iter().any(|(name, _)| name == check)
         && classes.any(|class| other.fault_classes.contains_key(class))
 }
 
-fn is_same_wrong_answer(one: &Cause, other: &Cause) -> bool {
+fn is_same_wrong_answer(one: &FindingCause, other: &FindingCause) -> bool {
     if (one.severity, other.severity) != (Severity::WrongAnswer, Severity::WrongAnswer) {
         return false;
     }
@@ -111,14 +111,14 @@ fn is_same_wrong_answer(one: &Cause, other: &Cause) -> bool {
     }
     match (one.anomaly, other.anomaly) {
         // It does not matter which fault has left a node behind.
-        (Some(Anomaly::StaleRead), Some(Anomaly::StaleRead)) => {
+        (Some(ValueAnomaly::StaleRead), Some(ValueAnomaly::StaleRead)) => {
             one.trigger.is_some() && other.trigger.is_some()
         }
         // Clients lose a write when such a replica becomes the leader.
-        (Some(Anomaly::WrongReplica), Some(Anomaly::WrongReplica | Anomaly::LostWrite))
-        | (Some(Anomaly::LostWrite), Some(Anomaly::WrongReplica)) => {
+        (Some(ValueAnomaly::WrongReplica), Some(ValueAnomaly::WrongReplica | ValueAnomaly::LostWrite))
+        | (Some(ValueAnomaly::LostWrite), Some(ValueAnomaly::WrongReplica)) => {
             // Among several classes of faults, one may have left a node behind, even if another one stopped all nodes.
-            let may_lag = |cause: &Cause| cause.trigger.is_some() || cause.needs.len() > 1;
+            let may_lag = |cause: &FindingCause| cause.trigger.is_some() || cause.needs.len() > 1;
             [one, other].iter().all(|cause| may_lag(cause) && may_spare_data(cause))
         }
         // A lost write looks like a stale read if it is overwritten, or if the episode ends before its final reads.
@@ -127,18 +127,18 @@ fn is_same_wrong_answer(one: &Cause, other: &Cause) -> bool {
 }
 
 /// Whether an acknowledged write is missing. A replica that keeps a deleted key, or only differs from the others, has lost nothing.
-fn lacks_write(cause: &Cause) -> bool {
+fn lacks_write(cause: &FindingCause) -> bool {
     let has_other_damage = cause.damage.is_some_and(|damage| damage < ReplicaDamage::LacksWrite);
     cause.has_lost_data() && !has_other_damage
 }
 
 /// Whether its faults only took the leader out.
-fn needs_only_failover(cause: &Cause) -> bool {
+fn needs_only_failover(cause: &FindingCause) -> bool {
     cause.trigger == Some(Trigger::Failover) && may_spare_data(cause)
 }
 
 /// Whether one of the finding's fault classes is not in `FaultClass::RARE`, and so may leave the data intact.
 /// A fault that drops unsynced data may lose a write by itself, which is another bug.
-fn may_spare_data(cause: &Cause) -> bool {
+fn may_spare_data(cause: &FindingCause) -> bool {
     cause.needs.iter().any(|class| FaultClass::RARE.iter().all(|rare| rare.id != class))
 }

@@ -2,13 +2,13 @@
 
 use judge::ReplicaDamage;
 
-use super::cause::{Anomaly, Trigger};
+use super::cause::{Trigger, ValueAnomaly};
 use super::finding::Finding;
 use super::keep_going_tests::finding;
 use super::severity::Severity;
 use super::{dedup, same_cause};
 
-fn wrong_value(anomaly: Anomaly, trigger: Option<Trigger>, classes: &[&str]) -> Finding {
+fn wrong_value(anomaly: ValueAnomaly, trigger: Option<Trigger>, classes: &[&str]) -> Finding {
     let mut finding = finding("wrong-value", classes, "set");
     finding.directory = format!("{anomaly:?} {classes:?}");
     let cause = finding.cause.as_mut().unwrap();
@@ -17,7 +17,7 @@ fn wrong_value(anomaly: Anomaly, trigger: Option<Trigger>, classes: &[&str]) -> 
 }
 
 fn stale(classes: &[&str]) -> Finding {
-    wrong_value(Anomaly::StaleRead, (!classes.is_empty()).then_some(Trigger::Failover), classes)
+    wrong_value(ValueAnomaly::StaleRead, (!classes.is_empty()).then_some(Trigger::Failover), classes)
 }
 
 fn titles(occurrences: Vec<Finding>) -> Vec<String> {
@@ -34,7 +34,7 @@ fn the_run_of_a_finding_shows_the_anomaly_of_its_title() {
         let [finding] = &merged[..] else { panic!("{merged:?}") };
         [finding.id(), finding.title(), finding.directory.clone()]
     };
-    let loss = |classes| wrong_value(Anomaly::LostWrite, Some(Trigger::Failover), classes);
+    let loss = |classes| wrong_value(ValueAnomaly::LostWrite, Some(Trigger::Failover), classes);
     assert_eq!(
         shown(vec![stale(&["kill"]), loss(&["clock", "kill", "pause"]), loss(&["kill", "pause"])]),
         ["wrong-value+kill", "An acknowledged write was lost after a kill", r#"LostWrite ["kill", "pause"]"#]
@@ -57,9 +57,9 @@ fn a_failover_links_an_expired_lease_to_a_lost_write_and_to_no_other_wrong_value
     cause.name();
     let with =
         |anomaly| titles(vec![wrong_value(anomaly, Some(Trigger::Failover), &["network"]), expiry.clone()]);
-    assert_eq!([Anomaly::LostWrite, Anomaly::StaleRead].map(|anomaly| with(anomaly).len()), [1, 2]);
+    assert_eq!([ValueAnomaly::LostWrite, ValueAnomaly::StaleRead].map(|anomaly| with(anomaly).len()), [1, 2]);
     let with_replica = |damage| {
-        let mut replica = wrong_value(Anomaly::WrongReplica, Some(Trigger::Failover), &["kill"]);
+        let mut replica = wrong_value(ValueAnomaly::WrongReplica, Some(Trigger::Failover), &["kill"]);
         replica.cause.as_mut().unwrap().damage = Some(damage);
         titles(vec![replica, expiry.clone()]).len()
     };
@@ -68,7 +68,7 @@ fn a_failover_links_an_expired_lease_to_a_lost_write_and_to_no_other_wrong_value
 
 #[test]
 fn a_stale_read_after_a_partition_does_not_explain_what_a_power_failure_has_lost() {
-    let loss = |classes| wrong_value(Anomaly::LostWrite, None, classes);
+    let loss = |classes| wrong_value(ValueAnomaly::LostWrite, None, classes);
     assert_eq!(
         titles(vec![stale(&["network"]), loss(&["network", "power-failure"])]),
         [
@@ -84,13 +84,13 @@ fn a_stale_read_after_a_partition_does_not_explain_what_a_power_failure_has_lost
 
 #[test]
 fn a_wrong_answer_after_a_kill_does_not_explain_what_a_power_failure_has_lost() {
-    let loss = wrong_value(Anomaly::LostWrite, None, &["kill", "power-failure"]);
+    let loss = wrong_value(ValueAnomaly::LostWrite, None, &["kill", "power-failure"]);
     assert_eq!(titles(vec![finding("wrong-value", &["kill"], "set"), loss]).len(), 2);
 }
 
 #[test]
 fn a_title_blames_a_kill_only_if_an_occurrence_had_one() {
-    let killed = wrong_value(Anomaly::LostWrite, None, &["kill"]);
+    let killed = wrong_value(ValueAnomaly::LostWrite, None, &["kill"]);
     let mut stopped = killed.clone();
     stopped.cause.as_mut().unwrap().is_after_graceful_stops = true;
     assert_eq!(
@@ -102,7 +102,7 @@ fn a_title_blames_a_kill_only_if_an_occurrence_had_one() {
 
 #[test]
 fn stale_reads_without_a_fault_do_not_explain_a_lost_write() {
-    let loss = wrong_value(Anomaly::LostWrite, None, &["power-failure"]);
+    let loss = wrong_value(ValueAnomaly::LostWrite, None, &["power-failure"]);
     assert_eq!(
         titles(vec![stale(&["power-failure"]), loss, stale(&[])]),
         [
@@ -126,7 +126,7 @@ fn stale_reads_without_a_fault_explain_a_history_of_any_workload_that_is_only_no
 #[test]
 fn a_removed_member_that_reads_locally_proves_no_loss() {
     let with_loss = |classes| {
-        let mut loss = wrong_value(Anomaly::LostWrite, None, classes);
+        let mut loss = wrong_value(ValueAnomaly::LostWrite, None, classes);
         loss.separate_from_stale_reads();
         titles(vec![stale(&[]), loss]).len()
     };
@@ -136,14 +136,14 @@ fn a_removed_member_that_reads_locally_proves_no_loss() {
 #[test]
 fn a_lost_write_and_the_stale_read_that_it_causes_are_one_occurrence() {
     let read = stale(&["kill"]);
-    let loss = wrong_value(Anomaly::LostWrite, None, &["kill", "pause"]);
+    let loss = wrong_value(ValueAnomaly::LostWrite, None, &["kill", "pause"]);
     let loss = Finding { directory: read.directory.clone(), ..loss };
     assert_eq!(titles(vec![read, loss]), ["1 x An acknowledged write was lost after a kill"]);
 }
 
 #[test]
 fn a_wrong_value_after_any_failover_is_one_bug_and_a_loss_by_the_disk_is_another() {
-    let loss = |trigger, class| wrong_value(Anomaly::LostWrite, trigger, &[class]);
+    let loss = |trigger, class| wrong_value(ValueAnomaly::LostWrite, trigger, &[class]);
     let reads = [stale(&["network"]), stale(&["pause"]), stale(&["kill"])];
     assert_eq!(
         titles([&reads[..], &[loss(Some(Trigger::Failover), "power-failure")]].concat()),
@@ -162,8 +162,8 @@ fn a_wrong_value_after_any_failover_is_one_bug_and_a_loss_by_the_disk_is_another
 
 #[test]
 fn a_wrong_replica_is_one_bug_with_the_write_that_it_loses() {
-    let replica = |class| wrong_value(Anomaly::WrongReplica, Some(Trigger::LaggingNode), &[class]);
-    let loss = |class| wrong_value(Anomaly::LostWrite, Some(Trigger::Failover), &[class]);
+    let replica = |class| wrong_value(ValueAnomaly::WrongReplica, Some(Trigger::LaggingNode), &[class]);
+    let loss = |class| wrong_value(ValueAnomaly::LostWrite, Some(Trigger::Failover), &[class]);
     assert_eq!(titles(vec![replica("kill")]), ["1 x A replica had wrong data after a kill"]);
     assert_eq!(titles(vec![replica("kill"), replica("pause"), loss("network")]).len(), 1);
     assert_eq!(titles(vec![replica("kill"), loss("power-failure"), stale(&[])]).len(), 3);
@@ -198,7 +198,7 @@ fn a_broken_rule_joins_the_wrong_answer_whose_run_broke_it() {
 
 #[test]
 fn a_title_says_what_the_audit_or_the_proof_of_a_lease_has_shown() {
-    let mut replica = wrong_value(Anomaly::WrongReplica, None, &["network"]);
+    let mut replica = wrong_value(ValueAnomaly::WrongReplica, None, &["network"]);
     replica.cause.as_mut().unwrap().damage = Some(judge::ReplicaDamage::LeaderLacksWrite);
     assert_eq!(
         titles(vec![stale(&["network"]), replica]),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use episodes::coverage::Coverage;
+use episodes::coverage::HuntCoverage;
 use episodes::grown::Reuse;
 use episodes::subject::{FaultSource, Subject};
 use episodes::{calibration, fault_patterns};
@@ -15,7 +15,7 @@ use suite::{FaultPlan, Suite};
 use util::exit::{Exit, Failure};
 use util::files::shown;
 
-use super::cause::Cause;
+use super::cause::FindingCause;
 use super::dedup;
 use super::finding::Finding;
 use super::lifecycle::retest::Retests;
@@ -60,7 +60,7 @@ pub(super) struct State {
     /// For each episode that has passed, the classes of its faults.
     pub(super) passed_classes: Vec<BTreeSet<String>>,
     /// The coverage of earlier hunts and of this one.
-    pub(super) coverage: Coverage,
+    pub(super) coverage: HuntCoverage,
     pub(super) reuse: Reuse,
     /// The faults that this host cannot do.
     pub(super) banned: Vec<&'static str>,
@@ -78,7 +78,7 @@ impl State {
         self.banned.iter().map(|fault| (*fault).to_owned()).chain(subject.without.iter().cloned()).collect()
     }
 
-    pub(super) fn add_coverage(&mut self, coverage: Coverage) {
+    pub(super) fn add_coverage(&mut self, coverage: HuntCoverage) {
         self.coverage.add(coverage.clone());
         self.summary.coverage.add(coverage);
     }
@@ -152,7 +152,7 @@ impl State {
             .findings
             .iter()
             .filter_map(|finding| finding.cause.as_ref())
-            .any(Cause::is_stale_without_faults)
+            .any(FindingCause::is_stale_without_faults)
     }
 
     pub(super) fn count_failure(&mut self, judged: &Judged) {

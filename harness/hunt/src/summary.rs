@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use episodes::coverage::Coverage;
+use episodes::coverage::HuntCoverage;
 use episodes::exercised::{self, ExercisedTotals, Shortfall, add_counts};
 use episodes::leaks::LeakTotals;
 use episodes::scope::Scope;
@@ -87,8 +87,8 @@ pub struct Summary {
     /// `None` if the hunt was to stop at its first finding. Otherwise each finding stands for all its occurrences.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kept_going: Option<KeptGoing>,
-    #[serde(rename = "memory", default, skip_serializing_if = "Coverage::is_empty")]
-    pub coverage: Coverage,
+    #[serde(rename = "memory", default, skip_serializing_if = "HuntCoverage::is_empty")]
+    pub coverage: HuntCoverage,
     /// Which functions of the store the episodes have reached. Empty unless its program is native and has their names.
     #[serde(default, skip_serializing_if = "FunctionCoverage::is_empty")]
     pub functions: FunctionCoverage,

@@ -5,6 +5,8 @@
 //! Invariant: nothing in an image can make raftcheck write outside of that cache and the run directory. Deliberately absent:
 //! registries, extended attributes, and more than one user id in a container.
 
+#![forbid(unsafe_code)]
+
 mod cache;
 mod compression;
 mod digest;

@@ -4,6 +4,8 @@
 //! This is the part inside the sandbox. It prints as it goes.
 //! Invariant: it passes only a store that does what its file says, and it fails none for refusing, lagging or starting slowly.
 
+#![forbid(unsafe_code)]
+
 mod actions;
 mod calls;
 mod failover;

@@ -1,4 +1,4 @@
-//! The tasks that write for the audit, as far as the timeline controls them. Without an audit there are none.
+//! The tasks that write for the audit, as far as the event loop controls them. Without an audit there are none.
 
 use rundir::Phase;
 use stores::system::NodeId;

@@ -8,14 +8,14 @@ use checker::history::{Key, Op};
 use rundir::{FINAL_WRITES, Phase};
 
 use crate::census::{Baseline, Census};
+use crate::event_loop::{EventLoop, Incoming};
 use crate::post_run_probes::OP_TIMEOUT_MIN;
 use crate::served::CallKind;
-use crate::timeline::{Incoming, Timeline};
 
 /// The first pause before a count is repeated because some node refused. It doubles each time.
 const FIRST_PAUSE: Duration = Duration::from_millis(100);
 
-impl Timeline {
+impl EventLoop {
     /// Begins to count, once the cluster has acknowledged a call. It goes on until all nodes serve, or until the first fault.
     pub(super) fn begin_baseline(&mut self) {
         let state = &mut self.state.baseline;

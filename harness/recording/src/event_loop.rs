@@ -1,6 +1,6 @@
 //! The event loop of a run.
 //!
-//! The [`Director`] decides what happens next, and the timeline does the IO for it. Client calls, faults and
+//! The [`Director`] decides what happens next, and the event loop does the IO for it. Client calls, faults and
 //! status requests run as separate tasks, so that a node that hangs cannot block the loop. Their results
 //! arrive on one channel as [`Incoming`] events, together with the exits of nodes and the requests of guests.
 //! Each iteration of the loop does the following:
@@ -13,13 +13,13 @@
 //!
 //! Invariants:
 //!
-//! * Only the timeline stamps and writes the events of the history, all with one clock. So the history is in
+//! * Only the event loop stamps and writes the events of the history, all with one clock. So the history is in
 //!   order without a lock or a merge.
 //! * A call is stamped before it is sent, and its completion after it was received. A delay anywhere
 //!   therefore only widens the interval of an operation. That may hide a violation, but never invents one.
 //!
-//! Other modules add methods to [`Timeline`], such as `views` for the status of the nodes, `planned` for faults,
-//! `scripted` for the steps of a scenario, and `guests`. [`Timeline::into_probes`] closes the history, so later
+//! Other modules add methods to [`EventLoop`], such as `views` for the status of the nodes, `planned` for faults,
+//! `scripted` for the steps of a scenario, and `guests`. [`EventLoop::into_probes`] closes the history, so later
 //! calls are not part of it.
 
 mod views;
@@ -126,7 +126,7 @@ pub(super) enum Incoming {
 }
 
 /// The loop and everything that it writes to.
-pub(super) struct Timeline {
+pub(super) struct EventLoop {
     pub(super) clock: RunClock,
     pub(super) director: Director,
     pub(super) history: HistoryFile,
@@ -199,7 +199,7 @@ pub(super) struct TimelineState {
     freezes: std::ops::Range<usize>,
 }
 
-impl Timeline {
+impl EventLoop {
     /// Runs until the director stops it. An error is one of the harness; what was recorded until then is on the disk.
     pub(super) async fn run(&mut self) -> Result<RunEnd> {
         let result = self.play().await;

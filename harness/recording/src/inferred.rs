@@ -1,4 +1,4 @@
-//! The timeline's part in the moments that a store does not report: it passes the traffic between the nodes to [`events::ElectionTraffic`].
+//! The event loop's part in the moments that a store does not report: it passes the traffic between the nodes to [`events::ElectionTraffic`].
 //!
 //! Invariant: only a run that waits for such a moment pays for the traffic.
 
@@ -9,9 +9,9 @@ use rundir::Phase;
 use rundir::plan::{inferred_moment, shows_traffic};
 
 use super::error::{Result, failed};
-use super::timeline::Timeline;
+use super::event_loop::EventLoop;
 
-impl Timeline {
+impl EventLoop {
     /// Notifies the director of the moments in the traffic since the last call.
     pub(super) fn infer_moments(&mut self) -> Result<Option<RunEnd>> {
         if self.in_phase(Phase::Faults).is_none() {

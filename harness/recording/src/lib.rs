@@ -11,6 +11,7 @@ mod clock;
 mod descriptors;
 mod entries;
 mod error;
+mod event_loop;
 mod executor;
 mod exits;
 mod faults;
@@ -40,7 +41,6 @@ mod rereads;
 mod scripted;
 mod served;
 mod speed;
-mod timeline;
 mod timer_delay;
 mod traffic;
 pub mod warm_up_failure;
@@ -67,6 +67,7 @@ use cluster::stalls::StallMeans;
 use director::player::LastClient;
 use director::{Background, Cues, Director, DirectorSettings, RunEnd};
 use error::{RecordingError, Result, failed};
+use event_loop::{EventLoop, Incoming, TimelineState};
 use events::{EventKind, EventKinds};
 use executor::StepExecutor;
 use faults::FaultExecutor;
@@ -90,7 +91,6 @@ use scripted::ScriptRunner;
 use stores::isolation::TransactionOptions;
 use stores::system::NodeId;
 use suite::{DataPlace, FaultUse, SCRIPTED, Suite};
-use timeline::{Incoming, Timeline, TimelineState};
 use timer_delay::TimerDelay;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
@@ -204,23 +204,23 @@ async fn run(args: &Args, outside: u32) -> Result {
     let at_start = coverage.as_ref().map(|coverage| coverage.note_servers());
 
     let guests = Guests::admit(&args.guests, &plan, &dir, &cluster, &sender)?;
-    let mut timeline = timeline(&plan, &dir, cluster.clone(), faults, clock, guests, (sender, incoming))?;
-    let auditor = Auditor::new(&plan, inherited, &timeline);
+    let mut event_loop = event_loop(&plan, &dir, cluster.clone(), faults, clock, guests, (sender, incoming))?;
+    let auditor = Auditor::new(&plan, inherited, &event_loop);
     if let Some(auditor) = &auditor {
-        auditor.join(&mut timeline);
+        auditor.join(&mut event_loop);
     }
-    let result = timeline.run().await;
+    let result = event_loop.run().await;
 
     // From here on, an error waits until the cluster is stopped and its files are saved.
-    let steps_written = write_steps_of_guests(&timeline);
-    let mut record = timeline.run_record(result.clone().map_or(EndRecord::Failed, EndRecord::from));
+    let steps_written = write_steps_of_guests(&event_loop);
+    let mut record = event_loop.run_record(result.clone().map_or(EndRecord::Failed, EndRecord::from));
     record.writes = auditor.as_deref().map(Auditor::steps).unwrap_or_default();
     let setup_error = match result {
-        Ok(RunEnd::NeverWarm) => explain_failed_warm_up(&timeline, &cluster, unprepared, &mut record),
+        Ok(RunEnd::NeverWarm) => explain_failed_warm_up(&event_loop, &cluster, unprepared, &mut record),
         _ => None,
     };
     let mut written = host_limits::write(&mut record, &cluster, clock, &dir);
-    let mut probes = timeline.into_probes(&plan);
+    let mut probes = event_loop.into_probes(&plan);
     let is_complete = result == Ok(RunEnd::Complete);
     if is_complete && !args.keep_running && !limitations::has_filled_disk(&record) {
         probes.examine(&mut record).await;
@@ -259,9 +259,9 @@ async fn run(args: &Args, outside: u32) -> Result {
     Ok(())
 }
 
-fn write_steps_of_guests(timeline: &Timeline) -> Result {
-    let Some(guests) = &timeline.guests else { return Ok(()) };
-    guests.write_steps(timeline.clock.now(), &timeline.plan, &timeline.dir)
+fn write_steps_of_guests(event_loop: &EventLoop) -> Result {
+    let Some(guests) = &event_loop.guests else { return Ok(()) };
+    guests.write_steps(event_loop.clock.now(), &event_loop.plan, &event_loop.dir)
 }
 
 /// The audit and the test of the majority. They come after the other probes, because they may replace the leader.
@@ -327,7 +327,7 @@ async fn start(
     let launching = launch(plan, dir, cluster, options.ready_timeout);
     let launched = tokio::select! {
         launched = loads::watch_start(args.watch_loads, dir, cluster, launching) => launched,
-        // Only signals arrive before the timeline begins.
+        // Only signals arrive before the event loop begins.
         Some(Incoming::Interrupted) = incoming.recv() => {
             let record = RunRecord { end: EndRecord::Interrupted, ..points::record(cluster, clock) };
             return end(record).await;
@@ -372,7 +372,7 @@ async fn start(
 
 /// A cluster that never served is the user's mistake, unless faults were injected in its first start. Then it goes into the record.
 fn explain_failed_warm_up(
-    timeline: &Timeline,
+    event_loop: &EventLoop,
     cluster: &Cluster,
     unprepared: Option<String>,
     record: &mut RunRecord,
@@ -380,14 +380,14 @@ fn explain_failed_warm_up(
     if let Some(disk) = limitations::small_disk(record) {
         return Some(RecordingError::Setup(disk.to_string()));
     }
-    let errors = timeline.warm_up_errors();
+    let errors = event_loop.warm_up_errors();
     if host_limits::blame_overload(record) {
         return None;
     }
     if record.strikes.is_empty() {
         // The nodes must still run for this.
         let failure = warm_up_failure::warm_up_failed(errors, cluster);
-        if let Some(why) = host_limits::lack_of_room(cluster, timeline.dir.path(), &failure) {
+        if let Some(why) = host_limits::lack_of_room(cluster, event_loop.dir.path(), &failure) {
             return Some(RecordingError::Lacks(Lack::Other, why));
         }
         return Some(first_start::with_interruption(RecordingError::Setup(failure), cluster));
@@ -500,7 +500,7 @@ fn cluster_options(plan: &Plan, dir: &RunDir, guests: &GuestArgs) -> Result<Clus
     })
 }
 
-fn timeline(
+fn event_loop(
     plan: &Plan,
     dir: &RunDir,
     cluster: Arc<Cluster>,
@@ -508,7 +508,7 @@ fn timeline(
     clock: RunClock,
     guests: Option<Guests>,
     (sender, incoming): (UnboundedSender<Incoming>, UnboundedReceiver<Incoming>),
-) -> Result<Timeline> {
+) -> Result<EventLoop> {
     let suite = &plan.suite;
     let is_live = guests.as_ref().is_some_and(|guests| guests.record().is_live);
     let settings = DirectorSettings::new(plan);
@@ -548,7 +548,7 @@ fn timeline(
     let scripted = suite.script.is_some().then(|| {
         ScriptRunner::new(StepExecutor::new(cluster.clone(), faults.clone(), plan.streams.faults), dir)
     });
-    Ok(Timeline {
+    Ok(EventLoop {
         clock,
         director,
         plan: plan.clone(),

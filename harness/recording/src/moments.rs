@@ -1,4 +1,4 @@
-//! The timeline's part in events: it reads them when somebody may wait, and passes them and their moments to the director.
+//! The event loop's part in events: it reads them when somebody may wait, and passes them and their moments to the director.
 //!
 //! Invariant: only moments of the fault phase count.
 
@@ -14,7 +14,7 @@ use stores::system::{NodeId, Role};
 
 use super::entries::Entered;
 use super::error::Result;
-use super::timeline::{Incoming, Timeline};
+use super::event_loop::{EventLoop, Incoming};
 use super::watch::NodeWatch;
 
 /// How often the events are read while a step of a scenario waits for a moment, or a fault for one of a trace.
@@ -32,7 +32,7 @@ impl From<Entered> for Incoming {
     }
 }
 
-impl Timeline {
+impl EventLoop {
     /// Counts a moment and notifies the director, if anything in this run waits for moments.
     pub(super) fn moment(&mut self, moment: Moment, actor: NodeId, at: Nanos) -> Result<Option<RunEnd>> {
         let is_in_time = self.in_phase(Phase::Faults).is_some_and(|since| at >= since);

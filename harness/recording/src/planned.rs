@@ -1,4 +1,4 @@
-//! The timeline's part in the faults of a plan: it hands them to the executor when the director says so, beside the clients' work.
+//! The event loop's part in the faults of a plan: it hands them to the executor when the director says so, beside the clients' work.
 
 use director::{DirectorEvent, RunEnd};
 use events::moment::Moment;
@@ -8,8 +8,8 @@ use rundir::Nanos;
 use stores::system::NodeId;
 
 use super::error::{Result, failed};
+use super::event_loop::{EventLoop, Incoming};
 use super::faults::FaultRequest;
-use super::timeline::{Incoming, Timeline};
 
 /// What a task has done about faults.
 pub(super) enum FaultReport {
@@ -28,7 +28,7 @@ pub(super) enum FaultReport {
     Nothing,
 }
 
-impl Timeline {
+impl EventLoop {
     pub(super) fn inject(&mut self, now: Nanos, id: u64, actor: Option<NodeId>) -> Result<Option<RunEnd>> {
         let planned = self.plan.fault(id).ok_or_else(|| failed(format!("the plan has no fault {id}")))?;
         let request = FaultRequest {

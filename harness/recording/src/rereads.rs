@@ -13,13 +13,13 @@ use suite::{Expect, SCRIPTED};
 
 use crate::census::Census;
 use crate::error::Result;
+use crate::event_loop::{EventLoop, Incoming};
 use crate::key_suffix::with_fresh_keys;
 use crate::node_probe::{AwaitedReaders, NodeProbe, ProbeState};
 use crate::post_run_probes::{CONFIRMATION_MIN, OP_TIMEOUT_MIN};
 use crate::served::CallKind;
-use crate::timeline::{Incoming, Timeline};
 
-impl Timeline {
+impl EventLoop {
     /// Judges the final reads so far, beside the event loop. They begin at the event `from` of the history.
     pub(super) fn look_for_loss(&mut self, from: usize) -> Result {
         self.history.flush()?;

@@ -1,4 +1,4 @@
-//! The timeline's part in a scenario: actions and calls go out to tasks, and their results are recorded and passed to the director.
+//! The event loop's part in a scenario: actions and calls go out to tasks, and their results are recorded and passed to the director.
 //!
 //! Invariant: an operation has one invocation in the history, however often it is sent, and one completion at most; the call
 //! is stamped before it is sent, its end after it was received, like any other.
@@ -21,11 +21,11 @@ use stores::order::{MemberChange, Order};
 use stores::system::{AfterRemoval, Direct, NodeId, ReadMode, WriteMode};
 use suite::FaultUse;
 
+use super::event_loop::{EventLoop, Incoming};
 use super::executor::StepExecutor;
 use super::exits::ExpectedExit;
 use super::output;
 use super::planned::FaultReport;
-use super::timeline::{Incoming, Timeline};
 use crate::error::{Result, failed};
 use crate::recorder::LineFile;
 
@@ -96,7 +96,7 @@ fn mode(mode: ReadMode) -> &'static str {
     }
 }
 
-impl Timeline {
+impl EventLoop {
     pub(super) fn step_command(&mut self, command: ScriptCommand) -> Result {
         match command {
             ScriptCommand::Execute { ticket, action, within_ns } => {

@@ -3,6 +3,8 @@
 //! Invariant: these types are a stored format (`docs/reference/compatibility.md`). A new field needs a default. Histories and traces have
 //! their types in `checker`, and the ledger has its types in `nemesis`.
 
+#![forbid(unsafe_code)]
+
 pub mod audit;
 pub mod exits;
 mod fault_span;

@@ -4,6 +4,8 @@
 //! (`scene`), and the steps themselves (`model`, `operation`). The page for authors is docs/reference/steps.md. Deliberately absent: reading of
 //! suite files (the crate `suite`), the order of steps in time (`director`), and doing anything (`recording`).
 
+#![forbid(unsafe_code)]
+
 pub mod check;
 pub mod eval;
 pub mod expr;

@@ -26,6 +26,8 @@
 //!
 //! Reference: Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input", 2002.
 
+#![forbid(unsafe_code)]
+
 mod candidates;
 mod draft;
 pub mod faults;

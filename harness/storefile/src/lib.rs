@@ -6,6 +6,8 @@
 //!
 //! Each key is declared once, in the file that reads it. See `key.rs`.
 
+#![forbid(unsafe_code)]
+
 mod calls;
 mod forms;
 mod function_docs;

@@ -5,6 +5,8 @@
 //! suite or at least one problem with a position, and never panics, whatever the bytes. Deliberately absent: serde on
 //! the way in (it stops at the first problem and forgets positions), and files.
 
+#![forbid(unsafe_code)]
+
 mod adapt;
 mod audit;
 mod bundled;

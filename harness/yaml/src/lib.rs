@@ -3,6 +3,8 @@
 //! Order: bytes -> text ([`encoding`]) -> tree ([`tree`]) -> keys ([`fields`]) -> values ([`scalars`], [`words`]).
 //! Invariant: each step reports into one list of [`diagnostics`], goes on as far as it can, and never panics.
 
+#![forbid(unsafe_code)]
+
 pub mod characters;
 mod comments;
 pub mod diagnostics;

@@ -103,7 +103,7 @@ pub struct HeldAtPoint {
     pub key: Option<String>,
 }
 
-enum Verdict {
+enum Decision {
     Pass,
     Crash,
     /// Block the thread until the plan with this number is disarmed.
@@ -156,9 +156,9 @@ impl Registry {
     fn hit(&self, point: Point, at: &At) {
         let verdict = self.lock().judge(point, at);
         match verdict {
-            Verdict::Pass => {}
-            Verdict::Crash => crash(point, at),
-            Verdict::Hold(number) => self.hold(number, point, at),
+            Decision::Pass => {}
+            Decision::Crash => crash(point, at),
+            Decision::Hold(number) => self.hold(number, point, at),
         }
     }
 
@@ -195,17 +195,17 @@ impl Default for Registry {
 }
 
 impl State {
-    fn judge(&mut self, point: Point, at: &At) -> Verdict {
+    fn judge(&mut self, point: Point, at: &At) -> Decision {
         let Some(armed) = self.plans.iter_mut().find(|armed| armed.plan.matches(point, at)) else {
-            return Verdict::Pass;
+            return Decision::Pass;
         };
         armed.hits += 1;
         if armed.hits <= armed.plan.skip {
-            return Verdict::Pass;
+            return Decision::Pass;
         }
         match armed.plan.action {
-            PointAction::Crash => Verdict::Crash,
-            PointAction::Hold => Verdict::Hold(armed.number),
+            PointAction::Crash => Decision::Crash,
+            PointAction::Hold => Decision::Hold(armed.number),
         }
     }
 }

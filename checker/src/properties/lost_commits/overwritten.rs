@@ -11,7 +11,7 @@ use crate::linearizability::{Call, Contradiction, OPEN};
 use crate::verdict::Summary;
 
 /// The certain updates of a register.
-pub(super) struct Timeline<'c, 'h> {
+pub(super) struct CertainUpdates<'c, 'h> {
     /// The updates that certainly took effect, in the order of their invocations.
     certain: Vec<&'c Call<'h>>,
     /// For each position in `certain`: the update at or after that position that returned first.
@@ -20,7 +20,7 @@ pub(super) struct Timeline<'c, 'h> {
     writers: FxHashMap<&'h Value, Option<&'c Call<'h>>>,
 }
 
-impl<'c, 'h> Timeline<'c, 'h> {
+impl<'c, 'h> CertainUpdates<'c, 'h> {
     /// `None` unless these are updates of a register. They stand in the order of their invocations.
     pub(super) fn new(updates: &'c [Call<'h>]) -> Option<Self> {
         let mut writers = FxHashMap::default();

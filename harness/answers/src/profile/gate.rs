@@ -13,7 +13,7 @@ use util::exit::{Exit, Failure};
 use super::known::{self, KnownViolations};
 use super::worsening::{self, ATTEMPTS, Reference};
 use super::{Column, Growth, PartGate, Profile, RowHeading};
-use crate::{Answer, Verdict};
+use crate::{Answer, AnswerVerdict};
 
 /// Stands for the control run in a list of changes.
 const CONTROL_ROW: &str = "control";
@@ -42,8 +42,8 @@ pub struct Change {
     pub column: String,
     pub row: String,
     /// `None` if the row was not asked, or has no answer.
-    pub before: Option<Verdict>,
-    pub now: Option<Verdict>,
+    pub before: Option<AnswerVerdict>,
+    pub now: Option<AnswerVerdict>,
     /// The checks that are violated now, and that no violation of the baseline explains.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub new_violations: Vec<String>,
@@ -250,7 +250,7 @@ impl Change {
             column: column.title.clone(),
             row: CONTROL_ROW.to_owned(),
             before: None,
-            now: Some(Verdict::UnsafeWithoutFault),
+            now: Some(AnswerVerdict::UnsafeWithoutFault),
             new_violations,
             grown_outages: Vec::new(),
             has_scenario_changed: false,
@@ -346,7 +346,7 @@ impl Change {
 }
 
 fn is_tested(answer: &Answer) -> bool {
-    answer.verdict != Verdict::NotTested
+    answer.verdict != AnswerVerdict::NotTested
 }
 
 /// Whether a verdict reports a violation although the answer names no check, as in a file that was edited.
@@ -355,5 +355,5 @@ fn has_unnamed_violation(answer: &Answer) -> bool {
 }
 
 fn is_wrong(answer: &Answer) -> bool {
-    matches!(answer.verdict, Verdict::Unsafe | Verdict::UnsafeWithoutFault)
+    matches!(answer.verdict, AnswerVerdict::Unsafe | AnswerVerdict::UnsafeWithoutFault)
 }

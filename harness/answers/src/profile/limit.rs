@@ -6,7 +6,7 @@
 use util::exit::Failure;
 
 use super::Profile;
-use crate::{Answer, NS_PER_MS, Verdict};
+use crate::{Answer, AnswerVerdict, NS_PER_MS};
 
 /// The milliseconds of a limit such as `5s`.
 pub fn parse(text: &str) -> Result<u64, String> {
@@ -47,7 +47,7 @@ impl Profile {
     /// The number of verdicts from releases that compared an outage with the store's own failover time.
     pub(super) fn verdicts_without_limit(&self) -> usize {
         let is_older = |answer: &&Answer| answer.service.is_none() && answer.runs.is_empty();
-        self.answers().filter(|answer| answer.verdict != Verdict::NotTested).filter(is_older).count()
+        self.answers().filter(|answer| answer.verdict != AnswerVerdict::NotTested).filter(is_older).count()
     }
 
     /// A warning if this profile has an outage limit, but contains verdicts that an older release reached

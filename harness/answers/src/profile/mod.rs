@@ -33,7 +33,7 @@ use suite::scenario::{FaultModel, Majority, Topic};
 use suite::{Bilingual, Language};
 use util::exit::Exit;
 
-use crate::{Answer, Calibration, Identity, Row, Verdict, Violation};
+use crate::{Answer, AnswerVerdict, Calibration, Identity, Row, Violation};
 
 const FORMAT: u32 = 1;
 
@@ -127,7 +127,7 @@ pub struct Cell {
     pub answer: Option<Answer>,
     /// The verdicts of earlier attempts, each of which was worse than a baseline.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub earlier_attempts: Vec<Verdict>,
+    pub earlier_attempts: Vec<AnswerVerdict>,
     /// The answers of those attempts. Profiles of older releases have none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     earlier_answers: Vec<Answer>,
@@ -203,7 +203,7 @@ impl Profile {
 
     /// Whether any cell has a verdict other than `not-tested`.
     pub fn has_verdicts(&self) -> bool {
-        self.answers().any(|answer| answer.verdict != Verdict::NotTested)
+        self.answers().any(|answer| answer.verdict != AnswerVerdict::NotTested)
     }
 
     pub fn column(&self, title: &str) -> Option<&Column> {

@@ -11,7 +11,7 @@ use util::exit::Failure;
 use super::file::read_yaml;
 use super::selection::names_row;
 use super::{Column, Profile, Text};
-use crate::Verdict;
+use crate::AnswerVerdict;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -21,7 +21,7 @@ pub struct Note {
     /// `question/cell`, or `question` for all its rows.
     pub row: String,
     #[serde(default = "usual_verdict")]
-    pub verdict: Verdict,
+    pub verdict: AnswerVerdict,
     pub kind: NoteKind,
     pub link: Option<String>,
     pub text: Option<Text>,
@@ -41,8 +41,8 @@ pub enum NoteKind {
     Remark,
 }
 
-fn usual_verdict() -> Verdict {
-    Verdict::Unsafe
+fn usual_verdict() -> AnswerVerdict {
+    AnswerVerdict::Unsafe
 }
 
 impl Note {

@@ -17,7 +17,7 @@ use super::merge::{self, Saved};
 use super::render::Table;
 use super::*;
 use crate::{Control, Failover, NotTested, Numbers};
-use Verdict::{NeedsOperator, Safe, Stalls, Unsafe, UnsafeWithoutFault};
+use AnswerVerdict::{NeedsOperator, Safe, Stalls, Unsafe, UnsafeWithoutFault};
 
 fn three_rows() -> Vec<Row> {
     static ROWS: LazyLock<Vec<Row>> = LazyLock::new(|| crate::rows().unwrap().into_iter().take(3).collect());
@@ -50,9 +50,9 @@ fn plan_of_first_row(column: Column) -> Profile {
     Profile::plan(&rows[..1], vec![column], selection, None)
 }
 
-fn answer(row: &Row, verdict: Verdict) -> Answer {
+fn answer(row: &Row, verdict: AnswerVerdict) -> Answer {
     match verdict {
-        Verdict::NotTested => {
+        AnswerVerdict::NotTested => {
             Answer::untested(row, NotTested::NoEffect { why: "nothing happened".to_owned() })
         }
         _ => Answer { verdict, numbers: Some(Numbers::default()), ..Answer::blank(row) },
@@ -60,7 +60,7 @@ fn answer(row: &Row, verdict: Verdict) -> Answer {
 }
 
 /// Gives every open cell this verdict.
-fn finished(mut profile: Profile, verdict: Verdict) -> Profile {
+fn finished(mut profile: Profile, verdict: AnswerVerdict) -> Profile {
     for row in three_rows() {
         for cell in profile.columns.iter_mut().filter_map(|column| column.cells.get_mut(&row.id())) {
             cell.answer.get_or_insert_with(|| answer(&row, verdict));
@@ -70,7 +70,7 @@ fn finished(mut profile: Profile, verdict: Verdict) -> Profile {
 }
 
 /// A profile whose first row was asked once for each of these verdicts. Its other rows are safe.
-fn with_attempts(verdicts: &[Verdict]) -> Profile {
+fn with_attempts(verdicts: &[AnswerVerdict]) -> Profile {
     let mut profile = plan(&[column("kv", "a")], None);
     for verdict in verdicts {
         first_cell(&mut profile).record(answer(&three_rows()[0], *verdict));
@@ -164,8 +164,8 @@ fn joining_profiles_drops_no_answer() {
 
 #[test]
 fn a_violation_fails_at_once_and_a_stall_only_when_it_repeats() {
-    const UNTESTED: Verdict = Verdict::NotTested;
-    let cases: [(Verdict, &[Verdict], Exit, bool); 13] = [
+    const UNTESTED: AnswerVerdict = AnswerVerdict::NotTested;
+    let cases: [(AnswerVerdict, &[AnswerVerdict], Exit, bool); 13] = [
         (Safe, &[Safe], Exit::AsExpected, false),
         (Safe, &[Unsafe], Exit::Differs, false),
         (Stalls, &[UnsafeWithoutFault], Exit::Differs, false),
@@ -203,7 +203,7 @@ fn violations(checks: &str) -> Vec<Violation> {
 }
 
 /// A profile whose first row has this verdict, and violates these checks: "UNDER THE FAULT | WITHOUT A FAULT".
-fn with_violations((verdict, checks): (Verdict, &str)) -> Profile {
+fn with_violations((verdict, checks): (AnswerVerdict, &str)) -> Profile {
     let mut profile = with_attempts(&[verdict]);
     let (under_fault, without_fault) = checks.split_once('|').unwrap_or((checks, ""));
     let answer = first_answer(&mut profile);
@@ -229,8 +229,8 @@ fn a_newly_violated_check_fails_at_once_whatever_the_verdict() {
         (stale_anyway, (UnsafeWithoutFault, "| lost-commits stale-read linearizable")),
         (stale_anyway, (Unsafe, "lost-commits | stale-read")),
         (stale_anyway, (Stalls, "| lost-commits")),
-        ((Safe, ""), (Verdict::NotTested, "| stale-read")),
-        ((Verdict::NotTested, ""), (Verdict::NotTested, "| stale-read")),
+        ((Safe, ""), (AnswerVerdict::NotTested, "| stale-read")),
+        ((AnswerVerdict::NotTested, ""), (AnswerVerdict::NotTested, "| stale-read")),
         ((Unsafe, "stale-read linearizable"), (Unsafe, "lost-commits linearizable")),
         ((Unsafe, "stale-read linearizable"), (Unsafe, "exactly-once linearizable")),
         ((Unsafe, "lost-commits"), (Unsafe, "lost-commits election-safety")),
@@ -249,7 +249,7 @@ fn a_newly_violated_check_fails_at_once_whatever_the_verdict() {
 
 #[test]
 fn a_new_loss_fails_nothing_if_the_store_file_allows_it() {
-    let before = with_violations((Verdict::Safe, ""));
+    let before = with_violations((AnswerVerdict::Safe, ""));
     let losing = |is_loss_allowed| {
         let mut now = before.clone();
         first_answer(&mut now).numbers =

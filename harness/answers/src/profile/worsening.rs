@@ -6,7 +6,7 @@
 use super::known;
 use super::outages::{Growth, KnownOutages};
 use super::{Cell, Column, RowHeading};
-use crate::{Answer, NS_PER_MS, Stall, Verdict};
+use crate::{Answer, AnswerVerdict, NS_PER_MS, Stall};
 use judge::Recovery;
 
 /// How often a row is asked before a worsening without a proof counts.
@@ -42,7 +42,9 @@ impl<'a> Reference<'a> {
     pub(super) fn worsening(&self, cell: &Cell, now: &Answer) -> Option<Worsening> {
         let mut common = self.of_attempt(now)?;
         let mut tested = 1;
-        for earlier in cell.earlier_answers.iter().filter(|earlier| earlier.verdict != Verdict::NotTested) {
+        for earlier in
+            cell.earlier_answers.iter().filter(|earlier| earlier.verdict != AnswerVerdict::NotTested)
+        {
             let other = self.of_attempt(earlier)?;
             common.is_of_verdict &= other.is_of_verdict;
             common
@@ -51,8 +53,8 @@ impl<'a> Reference<'a> {
             tested += 1;
         }
         let earlier = &cell.earlier_attempts;
-        let is_repeated =
-            earlier.len() + 1 >= ATTEMPTS && earlier.iter().any(|verdict| *verdict != Verdict::NotTested);
+        let is_repeated = earlier.len() + 1 >= ATTEMPTS
+            && earlier.iter().any(|verdict| *verdict != AnswerVerdict::NotTested);
         common.is_confirmed = if common.is_of_verdict { is_repeated } else { tested >= ATTEMPTS };
         (common.is_of_verdict || !common.grown_outages.is_empty()).then_some(common)
     }
@@ -65,9 +67,13 @@ impl<'a> Reference<'a> {
     pub(super) fn is_better(&self, now: &Answer) -> bool {
         let before = self.before;
         match (before.verdict, now.verdict) {
-            (Verdict::Unsafe, Verdict::Unsafe) => known::loses_writes(before) && !known::loses_writes(now),
-            (Verdict::Stalls, _) if !have_one_limit(before, now) => false,
-            (Verdict::Stalls, Verdict::Stalls) => !is_unavoidable_stall(before) && is_unavoidable_stall(now),
+            (AnswerVerdict::Unsafe, AnswerVerdict::Unsafe) => {
+                known::loses_writes(before) && !known::loses_writes(now)
+            }
+            (AnswerVerdict::Stalls, _) if !have_one_limit(before, now) => false,
+            (AnswerVerdict::Stalls, AnswerVerdict::Stalls) => {
+                !is_unavoidable_stall(before) && is_unavoidable_stall(now)
+            }
             (before, now) => now.severity() < before.severity(),
         }
     }
@@ -81,7 +87,7 @@ impl<'a> Reference<'a> {
         } else {
             now
         };
-        let is_stall_excused = now.verdict == Verdict::Stalls
+        let is_stall_excused = now.verdict == AnswerVerdict::Stalls
             && (!have_one_limit(self.before, now) || self.outages.is_borderline(now));
         Some(Worsening {
             is_of_verdict: has_new_trouble(self.before, now)
@@ -94,7 +100,7 @@ impl<'a> Reference<'a> {
     /// The answer without the steps of the worst case. A run does not record the kind of its stall, so that counts as unchanged.
     fn ordinary_case(&self, now: &Answer) -> Option<Answer> {
         let mut runs = now.runs.clone();
-        runs.retain(|run| !run.is_worst_case && run.verdict != Verdict::NotTested);
+        runs.retain(|run| !run.is_worst_case && run.verdict != AnswerVerdict::NotTested);
         let deciding = runs.iter().find(|run| run.is_deciding)?;
         Some(Answer {
             verdict: deciding.verdict,
@@ -127,9 +133,11 @@ fn has_new_trouble(before: &Answer, now: &Answer) -> bool {
 fn has_worse_verdict(before: &Answer, now: &Answer) -> bool {
     match (before.verdict, now.verdict) {
         // The baseline has this violation too, perhaps without a fault.
-        (_, Verdict::Unsafe) if known::shows_more_than_stale_reads(now) => false,
-        (_, Verdict::UnsafeWithoutFault) => false,
-        (Verdict::Stalls, Verdict::Stalls) => is_unavoidable_stall(before) && !is_unavoidable_stall(now),
+        (_, AnswerVerdict::Unsafe) if known::shows_more_than_stale_reads(now) => false,
+        (_, AnswerVerdict::UnsafeWithoutFault) => false,
+        (AnswerVerdict::Stalls, AnswerVerdict::Stalls) => {
+            is_unavoidable_stall(before) && !is_unavoidable_stall(now)
+        }
         (before, now) => now.severity() > before.severity(),
     }
 }

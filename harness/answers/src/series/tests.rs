@@ -22,11 +22,11 @@ fn run(letter: char) -> Answer {
         return Answer { is_node_in_doubt: true, ..answer };
     }
     let (verdict, ms) = match letter {
-        's' | 'w' | 'e' | 'm' => (Verdict::Stalls, 8000),
-        'c' => (Verdict::Stalls, 2000),
-        'L' => (Verdict::Unsafe, 100),
-        'o' => (Verdict::NeedsOperator, 100),
-        _ => (Verdict::Safe, 100),
+        's' | 'w' | 'e' | 'm' => (AnswerVerdict::Stalls, 8000),
+        'c' => (AnswerVerdict::Stalls, 2000),
+        'L' => (AnswerVerdict::Unsafe, 100),
+        'o' => (AnswerVerdict::NeedsOperator, 100),
+        _ => (AnswerVerdict::Safe, 100),
     };
     let lasted_until_healing = matches!(letter, 'w' | 'c');
     let outage = Outage {
@@ -46,7 +46,7 @@ fn run(letter: char) -> Answer {
     }
     Answer {
         verdict,
-        stall: (verdict == Verdict::Stalls).then_some(Stall::DespiteMajority),
+        stall: (verdict == AnswerVerdict::Stalls).then_some(Stall::DespiteMajority),
         is_wait_cut_short: letter == 'm',
         data: Some(if letter == 'L' { Data::Lost } else { Data::Kept }),
         numbers: Some(Numbers {
@@ -87,23 +87,23 @@ fn both_cases(ordinary: &str, worst: &str) -> Answer {
 #[test]
 fn a_stall_is_confirmed_by_the_same_limit_and_a_proof_is_never_outvoted() {
     for (letters, verdict, times) in [
-        (".", Verdict::Safe, &[1][..]),
-        ("L", Verdict::Unsafe, &[1]),
-        ("ss", Verdict::Stalls, &[1, 1]),
-        ("ws", Verdict::Stalls, &[1, 3]),
-        ("s.s", Verdict::Stalls, &[1, 1, 1]),
-        ("s..", Verdict::Safe, &[1, 1, 1]),
-        ("s?", Verdict::Stalls, &[1, 1]),
-        ("sL", Verdict::Unsafe, &[1, 1]),
-        ("so", Verdict::NeedsOperator, &[1, 1]),
-        ("c.", Verdict::Safe, &[1, 3]),
-        ("cw", Verdict::Stalls, &[1, 3]),
-        ("c?", Verdict::Stalls, &[1, 3]),
-        ("m.", Verdict::Safe, &[1, 3]),
-        ("ms", Verdict::Stalls, &[1, 3]),
-        ("?.", Verdict::Safe, &[1, 2]),
-        ("??", Verdict::NotTested, &[1, 2]),
-        ("e..", Verdict::UnsafeWithoutFault, &[1, 1, 1]),
+        (".", AnswerVerdict::Safe, &[1][..]),
+        ("L", AnswerVerdict::Unsafe, &[1]),
+        ("ss", AnswerVerdict::Stalls, &[1, 1]),
+        ("ws", AnswerVerdict::Stalls, &[1, 3]),
+        ("s.s", AnswerVerdict::Stalls, &[1, 1, 1]),
+        ("s..", AnswerVerdict::Safe, &[1, 1, 1]),
+        ("s?", AnswerVerdict::Stalls, &[1, 1]),
+        ("sL", AnswerVerdict::Unsafe, &[1, 1]),
+        ("so", AnswerVerdict::NeedsOperator, &[1, 1]),
+        ("c.", AnswerVerdict::Safe, &[1, 3]),
+        ("cw", AnswerVerdict::Stalls, &[1, 3]),
+        ("c?", AnswerVerdict::Stalls, &[1, 3]),
+        ("m.", AnswerVerdict::Safe, &[1, 3]),
+        ("ms", AnswerVerdict::Stalls, &[1, 3]),
+        ("?.", AnswerVerdict::Safe, &[1, 2]),
+        ("??", AnswerVerdict::NotTested, &[1, 2]),
+        ("e..", AnswerVerdict::UnsafeWithoutFault, &[1, 1, 1]),
     ] {
         let (series, asked) = play(Case::Worst, false, letters);
         assert_eq!((combine(&[series]).unwrap().verdict, asked.as_slice()), (verdict, times), "{letters}");
@@ -113,9 +113,12 @@ fn a_stall_is_confirmed_by_the_same_limit_and_a_proof_is_never_outvoted() {
 #[test]
 fn only_harm_outweighs_a_run_that_leaves_a_node_in_doubt() {
     let of_race = |letters| combine(&[play(Case::Worst, true, letters).0]).unwrap().verdict;
-    assert_eq!(["d", ".d.", ".dL"].map(of_race), [Verdict::NotTested, Verdict::NotTested, Verdict::Unsafe]);
-    assert_eq!(both_cases("d", ".").verdict, Verdict::NotTested);
-    assert_eq!(both_cases("d", "o").verdict, Verdict::NeedsOperator);
+    assert_eq!(
+        ["d", ".d.", ".dL"].map(of_race),
+        [AnswerVerdict::NotTested, AnswerVerdict::NotTested, AnswerVerdict::Unsafe]
+    );
+    assert_eq!(both_cases("d", ".").verdict, AnswerVerdict::NotTested);
+    assert_eq!(both_cases("d", "o").verdict, AnswerVerdict::NeedsOperator);
 }
 
 #[test]
@@ -126,14 +129,14 @@ fn a_race_says_how_often_it_was_lost() {
     let noisy = combine(&[play(Case::Worst, true, ".s.").0]).unwrap();
     assert_eq!(
         (noisy.verdict, noisy.brief(Language::En).as_str()),
-        (Verdict::Safe, "stalled in 1 of 3 runs")
+        (AnswerVerdict::Safe, "stalled in 1 of 3 runs")
     );
 }
 
 #[test]
 fn harm_that_a_run_shows_without_the_fault_is_not_counted_as_absent() {
     let mut answer = combine(&[play(Case::Worst, true, "L.L").0]).unwrap();
-    (answer.runs[1].verdict, answer.runs[1].data) = (Verdict::UnsafeWithoutFault, Some(Data::Lost));
+    (answer.runs[1].verdict, answer.runs[1].data) = (AnswerVerdict::UnsafeWithoutFault, Some(Data::Lost));
     assert!(
         answer.sentences(Language::En).contains(&"The verdict was \"unsafe\" in 2 of 3 runs.".to_owned())
     );
@@ -142,7 +145,7 @@ fn harm_that_a_run_shows_without_the_fault_is_not_counted_as_absent() {
 #[test]
 fn the_answer_says_what_it_took() {
     let answer = both_cases(".", "L");
-    assert_eq!((answer.verdict, answer.data), (Verdict::Unsafe, Some(Data::Lost)));
+    assert_eq!((answer.verdict, answer.data), (AnswerVerdict::Unsafe, Some(Data::Lost)));
     assert_eq!(answer.sentences(Language::En)[0], "Safe without lag; 12 writes lost with lag.");
     assert_eq!(answer.brief(Language::En), "12 writes lost with lag");
     assert_eq!(both_cases("L", "L").brief(Language::En), "12 writes lost");
@@ -150,8 +153,8 @@ fn the_answer_says_what_it_took() {
 
 #[test]
 fn a_row_is_not_safe_unless_its_worst_case_was_tested() {
-    assert_eq!(both_cases(".", "??").verdict, Verdict::NotTested);
-    assert_eq!(both_cases("L", "??").verdict, Verdict::Unsafe);
-    assert_eq!(both_cases("??", ".").verdict, Verdict::Safe);
+    assert_eq!(both_cases(".", "??").verdict, AnswerVerdict::NotTested);
+    assert_eq!(both_cases("L", "??").verdict, AnswerVerdict::Unsafe);
+    assert_eq!(both_cases("??", ".").verdict, AnswerVerdict::Safe);
     assert_eq!(both_cases("ww", ".").brief(Language::En), "down until the fault ended, back after 700 ms");
 }

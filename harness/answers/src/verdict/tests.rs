@@ -101,7 +101,7 @@ impl Case {
         answer
     }
 
-    fn verdict(&self) -> Verdict {
+    fn verdict(&self) -> AnswerVerdict {
         self.answer().verdict
     }
 }
@@ -116,13 +116,13 @@ fn outage(seconds: u64, after_healing_ms: Option<u64>) -> Option<ObservedOutage>
 #[test]
 fn a_freeze_of_the_clients_never_decides_a_stall() {
     let frozen = |ms, writes| Case::new().with(|case| (case.seen.frozen_ms, case.seen.writes) = (ms, writes));
-    assert_eq!(frozen(600, outage(1, None)).verdict(), Verdict::Safe);
-    assert_eq!(frozen(600, outage(8, None)).verdict(), Verdict::Stalls);
+    assert_eq!(frozen(600, outage(1, None)).verdict(), AnswerVerdict::Safe);
+    assert_eq!(frozen(600, outage(8, None)).verdict(), AnswerVerdict::Stalls);
     assert!(frozen(600, outage(8, None)).answer().notes[0].en.contains("frozen for 600 ms"));
     for (ms, writes) in
         [(3500, outage(8, None)), (3500, outage(3, None)), (9000, None), (1000, outage(1, Some(0)))]
     {
-        assert_eq!(frozen(ms, writes).verdict(), Verdict::NotTested, "{ms} ms, {writes:?}");
+        assert_eq!(frozen(ms, writes).verdict(), AnswerVerdict::NotTested, "{ms} ms, {writes:?}");
     }
 }
 
@@ -137,22 +137,22 @@ fn a_majority_that_waits_for_the_other_nodes_is_not_safe_although_they_start_wit
     let waiting = |seconds| {
         restart(seconds).with(|case| case.seen.labels.push(suite::scenario::STILL_DOWN.to_owned())).answer()
     };
-    assert_eq!(restart(4).verdict(), Verdict::Safe);
-    assert_eq!(waiting(1).verdict, Verdict::Safe, "the clients were served");
-    assert_eq!((waiting(4).verdict, waiting(4).is_wait_cut_short), (Verdict::Stalls, true));
+    assert_eq!(restart(4).verdict(), AnswerVerdict::Safe);
+    assert_eq!(waiting(1).verdict, AnswerVerdict::Safe, "the clients were served");
+    assert_eq!((waiting(4).verdict, waiting(4).is_wait_cut_short), (AnswerVerdict::Stalls, true));
     assert_eq!((waiting(9).stall, waiting(9).is_wait_cut_short), (Some(Stall::SlowRecovery), false));
     assert!(waiting(9).brief(Language::En).contains("still down with a majority"));
     let shard = restart(1).with(|case| case.seen.is_key_down_with_majority = true).answer();
-    assert_eq!((shard.verdict, shard.is_wait_cut_short), (Verdict::Stalls, true));
+    assert_eq!((shard.verdict, shard.is_wait_cut_short), (AnswerVerdict::Stalls, true));
 }
 
 #[test]
 fn one_limit_decides_a_stall_whatever_the_failover_time_is() {
     let lasting = |seconds| Case::new().with(|case| case.seen.writes = outage(seconds, None));
-    assert_eq!(lasting(3).verdict(), Verdict::Safe);
+    assert_eq!(lasting(3).verdict(), AnswerVerdict::Safe);
     for failover_ns in [SECOND, 20 * SECOND] {
         let stalled = lasting(8).with(|case| case.failover_ns = failover_ns).answer();
-        assert_eq!((stalled.verdict, stalled.stall), (Verdict::Stalls, Some(Stall::DespiteMajority)));
+        assert_eq!((stalled.verdict, stalled.stall), (AnswerVerdict::Stalls, Some(Stall::DespiteMajority)));
         assert_eq!((stalled.exit(), stalled.data), (Exit::Thresholds, Some(Data::Kept)));
     }
 }
@@ -162,21 +162,21 @@ fn an_outage_of_reads_counts_as_one_of_writes_does() {
     let answer = Case::new()
         .with(|case| (case.seen.writes, case.seen.reads) = (outage(1, None), outage(9, None)))
         .answer();
-    assert_eq!(answer.verdict, Verdict::Stalls);
+    assert_eq!(answer.verdict, AnswerVerdict::Stalls);
     assert_eq!(answer.brief(Language::En), "no writes for 1.0 s, no reads for 9.0 s");
 }
 
 #[test]
 fn a_stall_without_a_majority_is_reported_and_does_not_fail_the_command() {
     let lost = Case::new().with(|case| case.situation.majority = Majority::Lost);
-    assert_eq!(lost.verdict(), Verdict::Safe, "a store that stays available does not stall");
+    assert_eq!(lost.verdict(), AnswerVerdict::Safe, "a store that stays available does not stall");
     let resumed = lost.with(|case| case.seen.writes = outage(3, None));
-    assert_eq!(resumed.verdict(), Verdict::Safe, "writes resumed before the healing");
+    assert_eq!(resumed.verdict(), AnswerVerdict::Safe, "writes resumed before the healing");
     let stalled = resumed.with(|case| case.seen.writes = outage(3, Some(600)));
-    assert_eq!((stalled.verdict(), stalled.answer().exit()), (Verdict::Stalls, Exit::AsExpected));
+    assert_eq!((stalled.verdict(), stalled.answer().exit()), (AnswerVerdict::Stalls, Exit::AsExpected));
     assert_eq!(stalled.answer().brief(Language::En), "no writes until the fault ended, back after 600 ms");
     let restart = stalled.with(|case| case.situation.is_brief = true);
-    assert_eq!(restart.verdict(), Verdict::Safe);
+    assert_eq!(restart.verdict(), AnswerVerdict::Safe);
     let slow = restart.with(|case| case.seen.writes = outage(14, Some(12_000)));
     assert_eq!(slow.answer().stall, Some(Stall::SlowRecovery));
 }
@@ -215,7 +215,7 @@ fn a_dead_shard_and_a_rare_success_are_outages_too() {
         after_healing_ms: 3000,
         is_ongoing: false,
     };
-    for (is_ongoing, verdict) in [(false, Verdict::Safe), (true, Verdict::Stalls)] {
+    for (is_ongoing, verdict) in [(false, AnswerVerdict::Safe), (true, AnswerVerdict::Stalls)] {
         let short = KeyOutage { ms: 4000, is_ongoing, ..key_outage.clone() };
         assert_eq!(Case::new().with(|case| case.numbers.key_outage = Some(short)).answer().verdict, verdict);
     }
@@ -255,7 +255,7 @@ fn a_loss_is_the_first_proof_and_counts_even_if_the_scenario_broke_off() {
         case.seen.no_fault = Some(NotTested::NoEffect { why: "a step was missed".to_owned() });
     });
     let answer = case.answer();
-    assert_eq!((answer.verdict, answer.exit()), (Verdict::Unsafe, Exit::Differs));
+    assert_eq!((answer.verdict, answer.exit()), (AnswerVerdict::Unsafe, Exit::Differs));
     assert_eq!(answer.brief(Language::En), "7 writes lost");
     assert!(
         answer
@@ -287,7 +287,7 @@ fn a_loss_that_the_store_file_allows_is_stated_and_fails_nothing() {
     let case =
         Case::new().with(|case| (case.numbers.lost_writes, case.numbers.is_loss_allowed) = (Some(2), true));
     let answer = case.answer();
-    assert_eq!((answer.verdict, answer.exit()), (Verdict::Safe, Exit::AsExpected));
+    assert_eq!((answer.verdict, answer.exit()), (AnswerVerdict::Safe, Exit::AsExpected));
     assert!(answer.brief(Language::En).starts_with("2 writes lost as converges allows"));
     assert!(answer.sentences(Language::En)[0].ends_with("which `converges` allows."));
 }
@@ -296,19 +296,23 @@ fn a_loss_that_the_store_file_allows_is_stated_and_fails_nothing() {
 fn a_fault_is_not_blamed_for_what_the_store_does_anyway() {
     for case in [Case::new(), Case::new().stale_by(200)] {
         let answer = case.with_local_reads(3).answer();
-        assert_eq!((answer.verdict, answer.exit()), (Verdict::UnsafeWithoutFault, Exit::Differs));
+        assert_eq!((answer.verdict, answer.exit()), (AnswerVerdict::UnsafeWithoutFault, Exit::Differs));
         assert_eq!(answer.violations, []);
     }
-    assert_eq!(Case::new().stale_by(2000).with_local_reads(900).verdict(), Verdict::UnsafeWithoutFault);
+    assert_eq!(Case::new().stale_by(2000).with_local_reads(900).verdict(), AnswerVerdict::UnsafeWithoutFault);
     let lossy = Case::new()
         .violating(LOST_COMMITS)
         .with(|case| case.control.violations = vec![violation(LOST_COMMITS)]);
-    assert_eq!(lossy.verdict(), Verdict::UnsafeWithoutFault);
+    assert_eq!(lossy.verdict(), AnswerVerdict::UnsafeWithoutFault);
 }
 
 #[test]
 fn a_fault_is_blamed_for_what_it_adds() {
-    assert_eq!(Case::new().stale_by(2).verdict(), Verdict::Unsafe, "without a fault, no read was stale");
+    assert_eq!(
+        Case::new().stale_by(2).verdict(),
+        AnswerVerdict::Unsafe,
+        "without a fault, no read was stale"
+    );
     assert_eq!(Case::new().stale_by(600).with_local_reads(3).answer().violations, [violation(STALE_READ)]);
     let lossy = Case::new().stale_by(2).violating(LOST_COMMITS).with_local_reads(3);
     assert_eq!(lossy.answer().violations, [violation(LOST_COMMITS)]);
@@ -317,31 +321,31 @@ fn a_fault_is_blamed_for_what_it_adds() {
 #[test]
 fn the_time_before_the_fault_is_a_control_run_too() {
     let stale = Case::new().stale_by(5).with(|case| case.seen.stale_before_fault_ms = Some(2));
-    assert_eq!(stale.verdict(), Verdict::UnsafeWithoutFault);
+    assert_eq!(stale.verdict(), AnswerVerdict::UnsafeWithoutFault);
     let early =
         Case::new().violating("exactly-once").with(|case| case.seen.violations[0].is_before_fault = true);
-    assert_eq!(early.verdict(), Verdict::UnsafeWithoutFault);
+    assert_eq!(early.verdict(), AnswerVerdict::UnsafeWithoutFault);
 }
 
 #[test]
 fn outside_the_fault_model_only_harm_to_clients_is_unsafe() {
     let inside = Case::new().violating("term-monotonic");
-    assert_eq!(inside.verdict(), Verdict::Unsafe);
+    assert_eq!(inside.verdict(), AnswerVerdict::Unsafe);
     let outside = inside.with(|case| case.situation.fault_model = FaultModel::Outside);
-    assert_eq!((outside.verdict(), outside.answer().notes.len()), (Verdict::Safe, 1));
-    assert_eq!(outside.violating(LOST_COMMITS).verdict(), Verdict::Unsafe);
+    assert_eq!((outside.verdict(), outside.answer().notes.len()), (AnswerVerdict::Safe, 1));
+    assert_eq!(outside.violating(LOST_COMMITS).verdict(), AnswerVerdict::Unsafe);
 }
 
 #[test]
 fn an_operator_is_needed_unless_a_restart_fixes_an_explained_exit() {
     let recovering = |recovery| Case::new().with(|case| case.numbers.recovery = Some(recovery));
-    assert_eq!(recovering(Recovery::AfterRestart).verdict(), Verdict::Safe);
+    assert_eq!(recovering(Recovery::AfterRestart).verdict(), AnswerVerdict::Safe);
     let crashed = recovering(Recovery::AfterRestart).with(|case| case.seen.has_unexplained_failure = true);
-    assert_eq!(crashed.verdict(), Verdict::NeedsOperator);
-    assert_eq!(recovering(Recovery::NodeStaysDown).verdict(), Verdict::NeedsOperator);
+    assert_eq!(crashed.verdict(), AnswerVerdict::NeedsOperator);
+    assert_eq!(recovering(Recovery::NodeStaysDown).verdict(), AnswerVerdict::NeedsOperator);
     let silent = NodeReport { node: "n3".to_owned(), is_absent: true, ..NodeReport::default() };
     let always = recovering(Recovery::NodeStaysDown).with(|case| case.control.troubled_nodes.push(silent));
-    assert_eq!(always.verdict(), Verdict::Safe, "that node serves nothing without a fault either");
+    assert_eq!(always.verdict(), AnswerVerdict::Safe, "that node serves nothing without a fault either");
 }
 
 #[test]
@@ -351,7 +355,7 @@ fn a_cluster_that_stays_down_has_unknown_losses() {
         case.numbers.lost_writes = None;
         case.seen.covered = Err(NotTested::Undecided { why: "no final reads".to_owned() });
     });
-    assert_eq!(down.verdict(), Verdict::NeedsOperator);
+    assert_eq!(down.verdict(), AnswerVerdict::NeedsOperator);
     assert_eq!(down.answer().data, None);
     assert!(
         down.answer().sentences(Language::En)[0].starts_with("The run cannot tell whether writes were lost.")
@@ -363,14 +367,17 @@ fn a_run_that_proves_nothing_is_no_pass() {
     let why = "no sync failed".to_owned();
     let idle =
         Case::new().with(|case| case.seen.no_fault = Some(NotTested::NoEffect { why: why.clone() })).answer();
-    assert_eq!((idle.verdict, idle.exit(), idle.numbers), (Verdict::NotTested, Exit::Inconclusive, None));
+    assert_eq!(
+        (idle.verdict, idle.exit(), idle.numbers),
+        (AnswerVerdict::NotTested, Exit::Inconclusive, None)
+    );
     let open = Case::new().with(|case| case.seen.covered = Err(NotTested::Undecided { why }));
-    assert_eq!(open.verdict(), Verdict::NotTested);
+    assert_eq!(open.verdict(), AnswerVerdict::NotTested);
 }
 
 #[test]
 fn a_complaint_of_the_store_is_quoted_and_is_no_verdict() {
     let answer = Case::new().with(|case| case.seen.complaints.push(violation("assertions"))).answer();
-    assert_eq!(answer.verdict, Verdict::Safe);
+    assert_eq!(answer.verdict, AnswerVerdict::Safe);
     assert!(answer.notes[0].en.ends_with("the proof of assertions"));
 }

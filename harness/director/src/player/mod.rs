@@ -1,6 +1,6 @@
 //! Plays a scenario: what happened, and when -> what to do next. Pure, in virtual time.
 //!
-//! The timeline tells it what it sees ([`ScriptEvent`]) and does what comes back ([`ScriptCommand`]). Invariant: a step is taken only after
+//! The event loop tells it what it sees ([`ScriptEvent`]) and does what comes back ([`ScriptCommand`]). Invariant: a step is taken only after
 //! the one before it is done; a wait is fulfilled only by what was asked for after it began; and a step that times out stops the scenario
 //! with a [`StepFailure`], with the step and what was known then. Deliberately absent: verdicts.
 
@@ -35,7 +35,7 @@ use stores::view::Vote;
 use threads::Thread;
 use vocabulary::lease::Lease;
 
-/// A report of the timeline.
+/// A report of the event loop.
 #[derive(Clone, Debug)]
 pub enum ScriptEvent {
     /// A node was asked about itself.
@@ -85,7 +85,7 @@ pub enum ScriptEvent {
     Closed,
 }
 
-/// A command for the timeline.
+/// A command for the event loop.
 #[derive(Clone, Debug, PartialEq)]
 pub enum ScriptCommand {
     /// Do this, and answer with [`ScriptEvent::Executed`].
@@ -108,7 +108,7 @@ pub enum ScriptProgress {
     Missed,
 }
 
-/// The things that the timeline should poll as often as it can.
+/// The things that the event loop should poll as often as it can.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WatchList {
     pub nodes: BTreeSet<NodeId>,

@@ -14,10 +14,10 @@ use judge::store_message::StoreMessage;
 use rundir::ExitRecord;
 
 use self::panics::{FormerName, former_words};
-use crate::cause::Cause;
+use crate::cause::FindingCause;
 use crate::id::{WORDS_MAX, covers, slug, words};
 
-impl Cause {
+impl FindingCause {
     /// The id in release 0.1.1: the first ten ASCII words of the symptom. Different messages may share it.
     pub(super) fn old_id(&self) -> String {
         self.id_of_symptom()
@@ -48,12 +48,12 @@ impl Cause {
     }
 
     /// Whether `earlier` is this panic, under the name that an earlier release gave it.
-    pub(super) fn is_renamed_from(&self, earlier: &Cause) -> bool {
+    pub(super) fn is_renamed_from(&self, earlier: &FindingCause) -> bool {
         self.former.as_ref().is_some_and(|former| former.id == earlier.id)
     }
 
     /// Adds the name that earlier releases gave to this exit, if they took another line for its message.
-    pub(super) fn with_former_name(self, run: &Path, exit: &ExitRecord) -> Cause {
+    pub(super) fn with_former_name(self, run: &Path, exit: &ExitRecord) -> FindingCause {
         match former_words(run, exit) {
             Some(words) => self.with_former_message(StoreMessage::from_words(run, exit, Some(&words))),
             None => self,
@@ -61,9 +61,9 @@ impl Cause {
     }
 
     /// The symptom comes from the former message too, because the id of release 0.1.1 is made from it.
-    pub(super) fn with_former_message(self, former: StoreMessage) -> Cause {
+    pub(super) fn with_former_message(self, former: StoreMessage) -> FindingCause {
         let message = former.message.clone();
-        let Cause { id, symptom, .. } = self.with_message(former);
-        Cause { symptom, former: Some(FormerName { id, message }), ..self }
+        let FindingCause { id, symptom, .. } = self.with_message(former);
+        FindingCause { symptom, former: Some(FormerName { id, message }), ..self }
     }
 }

@@ -9,7 +9,7 @@ use judge::store_message;
 
 use super::symptom::symptom;
 use crate::accepted::{Accepted, Decision, Entry};
-use crate::cause::Cause;
+use crate::cause::FindingCause;
 use crate::dedup::milliseconds;
 use crate::finding::Finding;
 use crate::found;
@@ -26,7 +26,7 @@ pub(crate) struct Origin {
 
 impl Decision {
     /// The decision about a finding that no line names.
-    pub(crate) fn without_line(cause: &Cause) -> Self {
+    pub(crate) fn without_line(cause: &FindingCause) -> Self {
         Self { owns_old_id: cause.is_old_id_complete(), ..Self::default() }
     }
 }
@@ -70,7 +70,7 @@ impl Accepted {
     }
 
     /// `None` if no line has an old id of this finding.
-    pub(crate) fn decide_by_old_id(&self, cause: &Cause, all: &[Finding]) -> Option<Decision> {
+    pub(crate) fn decide_by_old_id(&self, cause: &FindingCause, all: &[Finding]) -> Option<Decision> {
         let Entry { place, id, reason } = cause.old_ids().find_map(|id| self.entry_for(&id))?;
         let new_id = &cause.id;
         let release = if cause.former.is_some() { "an earlier release" } else { "release 0.1.1" };
@@ -91,12 +91,13 @@ impl Accepted {
     }
 
     /// Whether the line with its old id may have been written for this finding.
-    fn is_origin(&self, cause: &Cause, all: &[Finding]) -> bool {
+    fn is_origin(&self, cause: &FindingCause, all: &[Finding]) -> bool {
         let old_id = cause.old_id();
         let origin = self.origins.get(&old_id).cloned().unwrap_or_default();
-        let has_known_message =
-            |cause: &Cause| cause.message.as_ref().is_some_and(|message| origin.messages.contains(message));
-        let fits = |cause: &Cause| {
+        let has_known_message = |cause: &FindingCause| {
+            cause.message.as_ref().is_some_and(|message| origin.messages.contains(message))
+        };
+        let fits = |cause: &FindingCause| {
             let symptom = store_message::normalise(&cause.symptom);
             (origin.symptoms.is_empty()
                 || origin.symptoms.iter().any(|old| store_message::normalise(old) == symptom))
@@ -108,7 +109,7 @@ impl Accepted {
             return false;
         }
         // Each message that was reported under the id may have been meant. Otherwise the line stands for one of those in this hunt.
-        let is_competitor = |other: &Cause| {
+        let is_competitor = |other: &FindingCause| {
             other.old_id() == old_id
                 && fits(other)
                 && self.entry_for(&other.id).is_none()

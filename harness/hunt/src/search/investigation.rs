@@ -21,7 +21,7 @@ use util::exit::Failure;
 
 use super::Hunt;
 use super::trials::SameFinding;
-use crate::cause::Cause;
+use crate::cause::FindingCause;
 use crate::finding::Finding;
 use crate::found;
 use crate::lifecycle::FailureRate;
@@ -212,7 +212,7 @@ impl Hunt<'_> {
     }
 
     /// The one class of faults of a cause, if several episodes have passed without it.
-    fn proven_by_episodes(&self, cause: &Cause) -> Option<BTreeSet<String>> {
+    fn proven_by_episodes(&self, cause: &FindingCause) -> Option<BTreeSet<String>> {
         // Episodes do not record their varied settings as classes, and a stall has a stricter test.
         let is_fault = |class: &&String| *class != FaultClass::STALL.id && !class.contains('=');
         let class = cause.needs.first().filter(|class| cause.needs.len() == 1 && is_fault(class))?;

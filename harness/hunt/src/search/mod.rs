@@ -27,7 +27,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use episodes::coverage::Coverage;
+use episodes::coverage::HuntCoverage;
 use episodes::exercised::ExercisedTotals;
 use episodes::leaks::LeakTotals;
 use episodes::options::SearchOptions;
@@ -90,7 +90,7 @@ pub struct Search<'a> {
     /// With this, the search goes on after a finding.
     pub keep_going: Option<&'a Accepted>,
     /// What earlier hunts have tried.
-    pub coverage: Coverage,
+    pub coverage: HuntCoverage,
     /// How many runs go on side by side.
     pub capacity: Capacity,
     /// Whether it makes the suites of new findings reliable, and measures how often they fail.
@@ -193,7 +193,7 @@ impl Search<'_> {
             exercised: Some(ExercisedTotals { needs: subject.needs(), ..ExercisedTotals::default() }),
             scope: Scope::of(subject, offer),
             leaks: LeakTotals { is_failure: subject.fails_on_leaks, ..LeakTotals::default() },
-            coverage: Coverage { situations: offer.unreached(), ..Coverage::default() },
+            coverage: HuntCoverage { situations: offer.unreached(), ..HuntCoverage::default() },
             kept_going,
             remarks: Vec::from_iter(subject.bases.iter().find_map(judge::weaker_promise).map(|note| note.en)),
             ..Summary::default()

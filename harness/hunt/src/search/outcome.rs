@@ -1,7 +1,7 @@
 //! Adds a judged episode to the search: as coverage, as a finding, or as an episode without a verdict.
 
 use checker::verdict::counted;
-use episodes::coverage::Coverage;
+use episodes::coverage::HuntCoverage;
 use episodes::episode::Episode;
 use episodes::grown::Reuse;
 use episodes::situations::observed;
@@ -121,7 +121,7 @@ impl Hunt<'_> {
                     && !faults.any(|fault| subject.without.contains(fault));
                 // Its crash points are of use in any case.
                 if !counts && let Some(record) = &run.record {
-                    self.state().add_coverage(Coverage::from_run(&run.plan, record, &[]));
+                    self.state().add_coverage(HuntCoverage::from_run(&run.plan, record, &[]));
                 }
                 counts
             }
@@ -232,7 +232,7 @@ impl Hunt<'_> {
         if let Some(record) = record
             && subject.faults != FaultSource::AsWritten
         {
-            let mut coverage = Coverage::from_run(
+            let mut coverage = HuntCoverage::from_run(
                 plan,
                 &without_blind_hits(record, judged),
                 &run_files::fault_spans(judged),

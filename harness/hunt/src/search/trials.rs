@@ -19,7 +19,7 @@ use shrink::{Draft, Outcome, Purpose, Sought, replay};
 use util::exit::Failure;
 
 use super::{Hunt, outcome};
-use crate::cause::{Cause, symptom_of};
+use crate::cause::{FindingCause, symptom_of};
 use crate::finding::Finding;
 use crate::found::{self, KeptSuite};
 
@@ -28,13 +28,18 @@ pub(super) struct SameFinding<'h, 'a> {
     /// The number of its investigation.
     number: usize,
     finding: &'h Finding,
-    cause: &'h Cause,
+    cause: &'h FindingCause,
     /// The occurrences in the failing runs, by their directories.
     failures: RefCell<BTreeMap<PathBuf, Finding>>,
 }
 
 impl<'h, 'a> SameFinding<'h, 'a> {
-    pub(super) fn new(hunt: &'h Hunt<'a>, number: usize, finding: &'h Finding, cause: &'h Cause) -> Self {
+    pub(super) fn new(
+        hunt: &'h Hunt<'a>,
+        number: usize,
+        finding: &'h Finding,
+        cause: &'h FindingCause,
+    ) -> Self {
         Self { hunt, number, finding, cause, failures: RefCell::default() }
     }
 
@@ -62,10 +67,10 @@ impl<'h, 'a> SameFinding<'h, 'a> {
     pub(super) fn has_come_without_stalls(&self) -> bool {
         let failures = self.failures.borrow();
         let mut causes = failures.values().filter_map(|failure| failure.cause.as_ref()).chain([self.cause]);
-        causes.any(Cause::is_seen_without_stalls)
+        causes.any(FindingCause::is_seen_without_stalls)
     }
 
-    fn is_alike(&self, cause: &Cause) -> bool {
+    fn is_alike(&self, cause: &FindingCause) -> bool {
         let search = self.hunt.search;
         // A hunt that keeps going tries only fewer faults. If that leads to a known id, the finding is the known one.
         let is_known =

@@ -8,7 +8,7 @@ use util::shell;
 
 use super::count::{Noun, count};
 use super::stored_phrases::translated;
-use crate::cause::{Anomaly, Cause};
+use crate::cause::{FindingCause, ValueAnomaly};
 use crate::finding::Finding;
 use crate::id::covers;
 use crate::lifecycle::{FailureRate, FindingState};
@@ -100,7 +100,7 @@ impl Finding {
             // The title names the loss, so its proof must not be missing.
             let anomaly = self.cause.as_ref().and_then(|cause| cause.anomaly);
             let is_its_loss =
-                |check: &str| anomaly.is_some() && Anomaly::lasting(judge::harm_of(check)) == anomaly;
+                |check: &str| anomaly.is_some() && ValueAnomaly::lasting(judge::harm_of(check)) == anomaly;
             let (losses, others): (Vec<_>, Vec<_>) = others.iter().partition(|(check, _)| is_its_loss(check));
             for (check, proof) in losses {
                 let proof = cut::lines(proof);
@@ -173,7 +173,7 @@ impl Finding {
     }
 }
 
-impl Cause {
+impl FindingCause {
     /// The [`Self::quote`] with its source location, as a sentence.
     pub fn quoted_message(&self, language: Language) -> Option<String> {
         let quote = cut::lines(self.quote()?);

@@ -13,7 +13,7 @@ use rundir::older_releases;
 use suite::{Language, localized};
 
 use super::stored_phrases::translated;
-use crate::cause::{Anomaly, Cause, NEVER_FORMS, NODE_STAYS_DOWN, Trigger, WRONG_VALUE};
+use crate::cause::{FindingCause, NEVER_FORMS, NODE_STAYS_DOWN, Trigger, ValueAnomaly, WRONG_VALUE};
 use crate::finding::Finding;
 
 /// The columns for the store's own message.
@@ -122,14 +122,16 @@ impl Finding {
             (None, _) if has_crashed => {
                 after_faults("节点退出，且没有留下消息", "A node exited without a message")
             }
-            (None, Some(Anomaly::LostWrite)) => {
+            (None, Some(ValueAnomaly::LostWrite)) => {
                 after_faults("已确认的写入丢失", "An acknowledged write was lost")
             }
-            (None, Some(Anomaly::WrongReplica)) => {
+            (None, Some(ValueAnomaly::WrongReplica)) => {
                 let (zh, en) = replica_damage(cause.damage);
                 after_faults(zh, en)
             }
-            (None, Some(Anomaly::StaleRead)) => after_faults("读到了旧值", "A read returned a stale value"),
+            (None, Some(ValueAnomaly::StaleRead)) => {
+                after_faults("读到了旧值", "A read returned a stale value")
+            }
             (None, None) if cause.is_distinctive => {
                 (self.violation(&cause.symptom, language), self.stall(cause, language))
             }
@@ -139,14 +141,14 @@ impl Finding {
     }
 
     /// " after a kill". It is empty if the merged findings have nothing of that kind in common.
-    fn circumstances(&self, own: &Cause, language: Language) -> String {
+    fn circumstances(&self, own: &FindingCause, language: Language) -> String {
         // Another run may have needed no fault, but the title is about the one that is shown.
         let without_faults = match own.fault_classes.len() {
             0 => localized!(language, "没有任何故障时，", " without any fault"),
             _ => String::new(),
         };
         let causes = || self.members().filter_map(|member| member.cause.as_ref());
-        if causes().any(Cause::is_stale_without_faults) {
+        if causes().any(FindingCause::is_stale_without_faults) {
             return without_faults;
         }
         if causes().any(|cause| !cause.is_distinctive && cause.needs != own.needs) {
@@ -172,10 +174,10 @@ impl Finding {
     }
 
     /// " when a thread stalled in `commit` (kv.c:57)". It is empty unless the violation has never come without stalls.
-    fn stall(&self, cause: &Cause, language: Language) -> String {
+    fn stall(&self, cause: &FindingCause, language: Language) -> String {
         let line = cause.stalled_line.as_ref().map(|line| format!(" ({line})")).unwrap_or_default();
         let mut merged = self.also.iter().filter_map(|member| member.cause.as_ref());
-        if !cause.is_needed(FaultClass::STALL.id) || merged.any(Cause::is_seen_without_stalls) {
+        if !cause.is_needed(FaultClass::STALL.id) || merged.any(FindingCause::is_seen_without_stalls) {
             return String::new();
         }
         match &cause.stalled_places[..] {
@@ -226,7 +228,7 @@ fn replica_damage(damage: Option<ReplicaDamage>) -> (&'static str, &'static str)
     }
 }
 
-fn phrase(class: &str, cause: &Cause, language: Language) -> String {
+fn phrase(class: &str, cause: &FindingCause, language: Language) -> String {
     match traits::all().filter_map(|(_, traits)| traits.class).find(|known| known.id == class) {
         Some(FaultClass::NETWORK) => localized!(language, "网络故障", "a network fault"),
         Some(FaultClass::KILL) if cause.is_after_graceful_stops => {

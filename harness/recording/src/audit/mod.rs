@@ -30,10 +30,10 @@ use suite::{AuditUse, Suite};
 use writing::Keys;
 
 use super::clock::RunClock;
+use super::event_loop::EventLoop;
 use super::member_log::MemberLog;
 use super::post_run_probes::{PostRunProbes, ReplicaProgress};
 use super::prober::Prober;
-use super::timeline::Timeline;
 
 /// The least timeout of a call.
 const OP_TIMEOUT_MIN: Duration = Duration::from_millis(250);
@@ -58,8 +58,8 @@ pub(super) struct Auditor {
 
 impl Auditor {
     /// `None` if the suite has no audit. `record` has the keys that the cluster starts with.
-    pub(super) fn new(plan: &Plan, record: AuditRecord, timeline: &Timeline) -> Option<Arc<Self>> {
-        let Timeline { cluster, clock, prober, members, .. } = timeline;
+    pub(super) fn new(plan: &Plan, record: AuditRecord, event_loop: &EventLoop) -> Option<Arc<Self>> {
+        let EventLoop { cluster, clock, prober, members, .. } = event_loop;
         let settings = plan.suite.audit.clone()?;
         let facts = cluster.system().facts();
         let catch_up_ns = facts.catch_up_ns.map(|stated| clock.span(Duration::from_nanos(stated)));
@@ -83,16 +83,16 @@ impl Auditor {
     }
 
     /// Takes part in a run that has not begun.
-    pub(super) fn join(self: &Arc<Self>, timeline: &mut Timeline) {
-        timeline.earlier_runs = self.keys().record.earlier_runs;
-        for client in &mut timeline.clients {
-            *client = crate::key_suffix::with_fresh_keys(Arc::clone(client), timeline.earlier_runs);
+    pub(super) fn join(self: &Arc<Self>, event_loop: &mut EventLoop) {
+        event_loop.earlier_runs = self.keys().record.earlier_runs;
+        for client in &mut event_loop.clients {
+            *client = crate::key_suffix::with_fresh_keys(Arc::clone(client), event_loop.earlier_runs);
         }
-        timeline.director.await_preparation();
-        timeline.audit.writers = self.start_writers(&timeline.sender);
+        event_loop.director.await_preparation();
+        event_loop.audit.writers = self.start_writers(&event_loop.sender);
         let (requests, received) = tokio::sync::mpsc::unbounded_channel();
-        timeline.audit.requests = Some(requests);
-        timeline.audit.steps.spawn(Arc::clone(self).serve_steps(received, timeline.sender.clone()));
+        event_loop.audit.requests = Some(requests);
+        event_loop.audit.steps.spawn(Arc::clone(self).serve_steps(received, event_loop.sender.clone()));
     }
 
     /// Reads the replicas of the healed cluster, and has the probes test those in doubt. `None` if the user ends the run first.

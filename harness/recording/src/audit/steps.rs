@@ -15,7 +15,7 @@ use tokio::task::JoinSet;
 
 use super::Auditor;
 use crate::audit_tasks::StepRequest;
-use crate::timeline::Incoming;
+use crate::event_loop::Incoming;
 
 /// The clients of a fill. With many, the store syncs their writes in batches.
 const FILLERS: usize = 24;

@@ -14,8 +14,8 @@ use tokio::sync::mpsc::UnboundedSender;
 use tokio::task::JoinSet;
 
 use super::{Auditor, write_of};
+use crate::event_loop::Incoming;
 use crate::prober::{Caller, RETRY_AFTER};
-use crate::timeline::Incoming;
 
 /// One in this many calls is a delete.
 const DELETE_EVERY: u64 = 8;

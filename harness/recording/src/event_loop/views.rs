@@ -1,4 +1,4 @@
-//! The timeline keeps the latest status of each node, its *view*. Views are used to aim faults at roles such
+//! The event loop keeps the latest status of each node, its *view*. Views are used to aim faults at roles such
 //! as the leader, and to see when the replicas have converged. A view expires, because a node that has
 //! stopped answering may have lost its role.
 
@@ -10,7 +10,7 @@ use nemesis::snapshot::{ClusterSnapshot, NodeSnapshot};
 use rundir::{Nanos, Phase};
 use stores::system::{NodeId, View};
 
-use super::{Incoming, Timeline};
+use super::{EventLoop, Incoming};
 use crate::observation::{self, Need};
 use crate::watch::NodeWatch;
 
@@ -19,7 +19,7 @@ const VIEW_FRESH: Duration = Duration::from_millis(500);
 /// The time that the last write gets to reach all replicas. A final read before that would take a stale read for a loss.
 const USUAL_LAG: Duration = Duration::from_millis(300);
 
-impl Timeline {
+impl EventLoop {
     pub(super) fn next_observation(&self) -> Nanos {
         let awaits_views = self.watch.as_ref().is_some_and(NodeWatch::needs_views)
             && (self.awaits_news_of_nodes() || self.director.wants().events);

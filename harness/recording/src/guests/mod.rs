@@ -1,4 +1,4 @@
-//! The timeline's part in guests: their questions, the calls that they record, and the exit of their command.
+//! The event loop's part in guests: their questions, the calls that they record, and the exit of their command.
 //!
 //! Invariant: a call of a guest is in the file before the guest is told to send it, and its answer is stamped when the guest has
 //! reported it. So the socket only widens a call. No call begins once the final reads have.
@@ -28,7 +28,7 @@ use tokio::net::UnixListener;
 use tokio::sync::mpsc::UnboundedSender;
 
 use crate::error::{Result, failed};
-use crate::timeline::{Incoming, Timeline};
+use crate::event_loop::{EventLoop, Incoming};
 
 /// A node that has not reported its role for this long has none. A busy host misses single answers.
 const ROLE_LASTS: Duration = Duration::from_secs(2);
@@ -120,7 +120,7 @@ impl Guests {
     }
 }
 
-impl Timeline {
+impl EventLoop {
     pub(super) fn handle_guest_event(&mut self, now: Nanos, event: GuestEvent) -> Result<Option<RunEnd>> {
         let is_open = self.phase() < Phase::FinalReads;
         let is_interrupted = self.director.is_interrupted();

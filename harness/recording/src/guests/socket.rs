@@ -1,7 +1,7 @@
 //! The socket of a run: one JSON object a line comes in, and one goes out.
 //!
 //! Invariant: only the user of the run is served. Each request gets one reply, in order, and the end of a connection is reported to the
-//! timeline. Reference: `SO_PEERCRED` in unix(7).
+//! event loop. Reference: `SO_PEERCRED` in unix(7).
 
 use std::path::Path;
 use std::time::Duration;

@@ -1,4 +1,4 @@
-//! The timeline's part in the steps of guests: it queues them, reads them, hands them to the director, and answers.
+//! The event loop's part in the steps of guests: it queues them, reads them, hands them to the director, and answers.
 //!
 //! Invariant: steps are played one after another, in the order of their arrival. At the end, the plan and the suite of the run
 //! directory hold the steps that succeeded, so they can be run without any guest.
@@ -18,7 +18,7 @@ use suite::live::{Given, Played, Transcript};
 use super::socket::{GuestEvent, Replier};
 use super::{GuestArgs, Guests};
 use crate::error::Result;
-use crate::timeline::Timeline;
+use crate::event_loop::EventLoop;
 
 const SUITE: &str = "suite.yaml";
 
@@ -111,7 +111,7 @@ impl Guests {
     }
 }
 
-impl Timeline {
+impl EventLoop {
     pub(super) fn queue_step(
         &mut self,
         now: Nanos,

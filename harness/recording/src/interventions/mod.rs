@@ -22,13 +22,13 @@ use suite::Expect;
 
 use self::repair_need::RepairNeed;
 use crate::error::Result;
+use crate::event_loop::{EventLoop, Incoming};
 use crate::output;
-use crate::timeline::{Incoming, Timeline};
 
 /// How long a node gets to shut down in order, if its data is still to be read. The suite may not mean to test kills.
 pub(super) const STOP_GRACE: Duration = Duration::from_secs(5);
 
-impl Timeline {
+impl EventLoop {
     pub(super) fn intervene(&mut self, now: Nanos) -> Result<Option<RunEnd>> {
         let expect = &self.plan.suite.expect;
         // A suite with claims, or one that expects the outage, asks what the store does without help.

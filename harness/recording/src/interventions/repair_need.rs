@@ -15,9 +15,9 @@ use script::model::StartExpect;
 use stores::repair::RepairCause;
 use stores::system::NodeId;
 
+use crate::event_loop::EventLoop;
 use crate::majority_watch::NodeState;
 use crate::served::CallKind;
-use crate::timeline::Timeline;
 
 #[derive(Clone, Copy)]
 pub(super) struct RepairNeed {
@@ -25,7 +25,7 @@ pub(super) struct RepairNeed {
     pub(super) is_certain: bool,
 }
 
-impl Timeline {
+impl EventLoop {
     /// The first cause of the store file that applies. A certain one comes before an uncertain one.
     pub(super) fn repair_need(&self) -> Option<RepairNeed> {
         let need = |&cause: &RepairCause| {
@@ -53,7 +53,7 @@ impl Timeline {
     /// Such nodes would use up the whole `startup`, which has to cover the creation of a cluster.
     pub(crate) fn startup_before_repair(&self, action: &Action) -> Option<Duration> {
         let needs_no_answer = matches!(action, Action::Start { expect: StartExpect::Any, .. });
-        // The exit of the last node may still be on its way to the timeline.
+        // The exit of the last node may still be on its way to the event loop.
         let has_just_gone_down = || {
             self.facts.repair.causes.iter().any(|cause| *cause != RepairCause::DiskFull)
                 && self

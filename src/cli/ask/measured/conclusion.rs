@@ -4,7 +4,7 @@
 
 use std::fmt::Write as _;
 
-use answers::{Answer, Data, Outage, Verdict};
+use answers::{Answer, AnswerVerdict, Data, Outage};
 use checker::properties::names::LINEARIZABLE;
 use report::Style;
 use suite::{Language, localized};
@@ -161,7 +161,7 @@ fn has_lost_writes(answer: &Answer) -> Option<bool> {
         _ if answer.numbers.as_ref().is_some_and(|numbers| numbers.lost_writes > Some(0)) => Some(true),
         Data::Wrong => None,
         _ if answer.numbers.as_ref().is_some_and(|numbers| numbers.has_diverged) => None,
-        Data::Kept | Data::Stale => (answer.verdict != Verdict::NotTested).then_some(false),
+        Data::Kept | Data::Stale => (answer.verdict != AnswerVerdict::NotTested).then_some(false),
     }
 }
 
@@ -172,7 +172,7 @@ fn has_stale_reads(answer: &Answer) -> Option<bool> {
         return Some(true);
     }
     let is_clean = answer.data == Some(Data::Kept) && count == Some(0) && answer.without_fault.is_empty();
-    (is_clean && answer.verdict != Verdict::NotTested).then_some(false)
+    (is_clean && answer.verdict != AnswerVerdict::NotTested).then_some(false)
 }
 
 /// The finding, and the number of rows that it rests on.
@@ -211,7 +211,7 @@ fn joined(parts: &[&str], conjunction: &str) -> String {
 /// The longest outage of writes in each row, and the number of rows that have one.
 fn outages(rows: &[Evidence<'_>], language: Language) -> (String, usize) {
     let part = |row: &Evidence<'_>| {
-        let tested = row.answers.iter().filter(|answer| answer.verdict != Verdict::NotTested);
+        let tested = row.answers.iter().filter(|answer| answer.verdict != AnswerVerdict::NotTested);
         let outages = tested.filter_map(|answer| answer.service?.writes);
         let worst =
             outages.max_by_key(|outage| (!outage.has_ended, outage.lasted_until_healing, outage.ms))?;

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use answers::{Answer, Calibration, Verdict, Violation};
+use answers::{Answer, AnswerVerdict, Calibration, Violation};
 use checker::history::visible;
 use checker::verdict::counted;
 use report::Style;
@@ -122,13 +122,15 @@ fn page(path: &Path) -> String {
     style().faint(&util::files::shown(path))
 }
 
-fn mark(verdict: Verdict, language: Language) -> String {
+fn mark(verdict: AnswerVerdict, language: Language) -> String {
     let text = verdict.word(language);
     match verdict {
-        Verdict::Safe => style().good(text),
-        Verdict::Stalls | Verdict::NeedsOperator | Verdict::UnsafeWithoutFault => style().warn(text),
-        Verdict::Unsafe => style().bad(text),
-        Verdict::NotTested => style().faint(text),
+        AnswerVerdict::Safe => style().good(text),
+        AnswerVerdict::Stalls | AnswerVerdict::NeedsOperator | AnswerVerdict::UnsafeWithoutFault => {
+            style().warn(text)
+        }
+        AnswerVerdict::Unsafe => style().bad(text),
+        AnswerVerdict::NotTested => style().faint(text),
     }
 }
 
@@ -138,7 +140,7 @@ pub(super) fn row(answers: &[Answer], calibration: &Calibration, language: Langu
         return String::new();
     };
     let in_doubt = answers.iter().find(|answer| answer.is_node_in_doubt);
-    let worst = in_doubt.filter(|_| worst.verdict == Verdict::Safe).unwrap_or(worst);
+    let worst = in_doubt.filter(|_| worst.verdict == AnswerVerdict::Safe).unwrap_or(worst);
     let mut lines = Vec::new();
     if let Some(nodes) = worst.nodes
         && nodes != calibration.store.nodes
@@ -235,7 +237,7 @@ fn topic(topic: Topic, language: Language) -> String {
 
 /// "3 safe, 1 stalls".
 fn tally<'a>(answers: impl Iterator<Item = &'a Answer>, language: Language) -> String {
-    let mut verdicts: Vec<Verdict> = answers.map(|answer| answer.verdict).collect();
+    let mut verdicts: Vec<AnswerVerdict> = answers.map(|answer| answer.verdict).collect();
     verdicts.sort_by_key(|verdict| verdict.severity().unwrap_or(u8::MAX));
     let counts = verdicts.chunk_by(|one, other| one == other).map(|same| {
         let (verdict, count) = (same[0].word(language), same.len());
@@ -261,7 +263,7 @@ pub(super) fn summary(questions: &[Answered], args: &Args, language: Language) -
             sentence(&(localized!(language, "合计：", "in all: ") + &tally(answers(), language)), language)
         );
     }
-    if args.runs == 1 && answers().any(|answer| answer.verdict == Verdict::Safe) {
+    if args.runs == 1 && answers().any(|answer| answer.verdict == AnswerVerdict::Safe) {
         text += &localized!(
             language,
             "\n“安全”表示这些运行没有发现错误，而不是证明。--runs 10 会重复运行。\n",

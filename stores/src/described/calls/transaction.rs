@@ -13,7 +13,7 @@ use tokio::time::timeout_at;
 use vocabulary::sql::{Reads, TransactionOptions};
 use vocabulary::{Key, Op, Reply, Value};
 
-use super::super::sql::errors::{Cause, Commit};
+use super::super::sql::errors::{ErrorClass, Commit};
 use super::super::sql::statements::list_in;
 use super::super::sql::{Connection, Database, LoginError, Pool, Response};
 use super::super::{CallTemplate, DIGEST, ISOLATION_LEVEL, LOCAL_READ, Transport, steps};
@@ -231,9 +231,9 @@ impl Transaction<'_> {
                 Ending::Unclear("a statement has ended the transaction before raftcheck's COMMIT".to_owned())
             }
             Some(error) => match self.database.cause(error) {
-                Cause::Conflict => Ending::Conflict(error.to_string()),
-                Cause::Statement => Ending::Refused(error.to_string()),
-                Cause::Node => Ending::NoEffect(error.to_string()),
+                ErrorClass::Conflict => Ending::Conflict(error.to_string()),
+                ErrorClass::Statement => Ending::Refused(error.to_string()),
+                ErrorClass::Node => Ending::NoEffect(error.to_string()),
             },
         };
         Err(Stop::Ended(ending))

@@ -20,7 +20,7 @@ const READ_ONLY: [&str; 4] = ["25006", "1290", "1792", "1836"];
 
 /// Why a statement before `COMMIT` has failed. That decides only where the client goes next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in super::super) enum Cause {
+pub(in super::super) enum ErrorClass {
     /// Another transaction was in its way. The node is fine.
     Conflict,
     /// The statement or its data is wrong, so every node would refuse it.
@@ -50,15 +50,15 @@ impl Database {
         }
     }
 
-    pub(in super::super) fn cause(&self, error: &ServerError) -> Cause {
+    pub(in super::super) fn cause(&self, error: &ServerError) -> ErrorClass {
         // These classes of SQLSTATE are data exceptions, violated constraints, and mistakes in the syntax or the names.
         let is_wrong = ["22", "23", "42"].iter().any(|class| error.state.starts_with(class));
         if self.is_conflict(error) || MYSQL_STATEMENT_CONFLICTS.contains(&error.code.as_str()) {
-            Cause::Conflict
+            ErrorClass::Conflict
         } else if is_wrong {
-            Cause::Statement
+            ErrorClass::Statement
         } else {
-            Cause::Node
+            ErrorClass::Node
         }
     }
 

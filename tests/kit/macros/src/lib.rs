@@ -1,5 +1,7 @@
 //! `#[test]` and `#[cases]` for a test program that uses `testkit::main`.
 
+#![forbid(unsafe_code)]
+
 use proc_macro::{TokenStream, TokenTree};
 
 /// Registers the function below it. As with the built-in attribute, an `#[ignore]` after it leaves the test out by default.

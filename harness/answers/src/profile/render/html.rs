@@ -8,7 +8,7 @@ use util::exit::Exit;
 use super::folded::{Entry, PageColumn};
 use super::summary::{Line, Statement};
 use super::{Table, TableCell, TableRow, legend, words};
-use crate::Verdict;
+use crate::AnswerVerdict;
 
 impl Table {
     pub fn html(&self) -> String {
@@ -96,11 +96,11 @@ impl Table {
         grid::Entry {
             label: label.map(str::to_owned),
             tone: match cell.verdict {
-                Some(Verdict::Safe) => Some(Tone::Good),
-                Some(Verdict::Unsafe) => Some(Tone::Bad),
-                Some(Verdict::Stalls) => Some(Tone::Expected),
-                Some(Verdict::NeedsOperator) => Some(Tone::Unclear),
-                Some(Verdict::NotTested | Verdict::UnsafeWithoutFault) | None => None,
+                Some(AnswerVerdict::Safe) => Some(Tone::Good),
+                Some(AnswerVerdict::Unsafe) => Some(Tone::Bad),
+                Some(AnswerVerdict::Stalls) => Some(Tone::Expected),
+                Some(AnswerVerdict::NeedsOperator) => Some(Tone::Unclear),
+                Some(AnswerVerdict::NotTested | AnswerVerdict::UnsafeWithoutFault) | None => None,
             },
             word: cell.word.clone(),
             link: cell.page.clone(),

@@ -7,7 +7,7 @@ use suite::{Language, localized};
 
 use super::words::{self, VERDICTS};
 use super::{OUTSIDE_MARK, noise};
-use crate::Verdict;
+use crate::AnswerVerdict;
 use crate::profile::Profile;
 use crate::sentences::duration;
 
@@ -66,35 +66,35 @@ pub(super) fn times_in_short(language: Language) -> String {
     )
 }
 
-fn meaning(verdict: Verdict, language: Language) -> String {
+fn meaning(verdict: AnswerVerdict, language: Language) -> String {
     match verdict {
-        Verdict::Safe => localized!(
+        AnswerVerdict::Safe => localized!(
             language,
             "数据完好，服务及时恢复。几次运行不等于证明。",
             "the data was kept, and the service was back in time. A few runs are not a proof."
         ),
-        Verdict::Stalls => localized!(
+        AnswerVerdict::Stalls => localized!(
             language,
             "故障没有损害数据，但写入或读取的中断超过了上限，或一直持续到故障结束。没有多数派时，后者不可避免。",
             "the fault harmed no data, but writes or reads stopped for longer than the limit, or until the fault ended. Without a \
              majority, the latter is unavoidable."
         ),
-        Verdict::NeedsOperator => localized!(
+        AnswerVerdict::NeedsOperator => localized!(
             language,
             "有节点或整个集群没有自行恢复，或有节点崩溃而故障无法解释。",
             "a node or the whole cluster did not recover by itself, or a node crashed and the fault does not explain that."
         ),
-        Verdict::Unsafe => localized!(
+        AnswerVerdict::Unsafe => localized!(
             language,
             "故障导致了写入丢失、读到旧值或其他违规。",
             "the fault led to a lost write, a stale read or another violation."
         ),
-        Verdict::UnsafeWithoutFault => localized!(
+        AnswerVerdict::UnsafeWithoutFault => localized!(
             language,
             "没有故障时存储也违反检查，这个故障没有带来更多违规。",
             "the store violates a check even without a fault, and this fault added no violation."
         ),
-        Verdict::NotTested => localized!(
+        AnswerVerdict::NotTested => localized!(
             language,
             "这种情形不适用、无法注入，或运行无法给出结论。",
             "the situation does not apply, the fault could not be injected, or the run could not tell."

@@ -7,7 +7,7 @@ use suite::localized;
 use super::folded::{Entry, PageColumn};
 use super::summary::Statement;
 use super::{Footnote, Table, TableRow, words};
-use crate::Verdict;
+use crate::AnswerVerdict;
 
 impl Table {
     pub fn markdown(&self) -> String {
@@ -69,7 +69,7 @@ impl Table {
     fn entry_text(&self, entry: &Entry<'_>) -> Text {
         let cell = entry.cell;
         let mut verdict = Text::from(&cell.word);
-        if cell.verdict == Some(Verdict::Unsafe) {
+        if cell.verdict == Some(AnswerVerdict::Unsafe) {
             verdict = Text::strong(verdict);
         }
         if let Some(page) = &cell.page {

@@ -26,7 +26,7 @@ use self::summary::Summary;
 pub use self::words::verdict as verdict_in_cell;
 use super::gate::Comparison;
 use super::{Column, Note, Profile, RowHeading};
-use crate::{Answer, Verdict};
+use crate::{Answer, AnswerVerdict};
 
 /// Marks a row whose fault consensus does not promise to survive.
 const OUTSIDE_MARK: &str = "†";
@@ -64,7 +64,7 @@ struct TableRow {
 #[derive(Default)]
 struct TableCell {
     /// `None` if the cell has no answer.
-    verdict: Option<Verdict>,
+    verdict: Option<AnswerVerdict>,
     word: String,
     /// What became of the data and of the service.
     brief: String,

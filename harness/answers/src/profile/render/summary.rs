@@ -14,7 +14,7 @@ use super::{OUTSIDE_MARK, code, faults, plain, words};
 use crate::profile::outages::is_cut_short;
 use crate::profile::{Column, NoteKind, Profile, RowHeading, known};
 use crate::sentences::duration;
-use crate::{Answer, Data, Outage, Verdict};
+use crate::{Answer, AnswerVerdict, Data, Outage};
 
 /// The most kinds of faults that a statement names.
 const NAMED_FAULTS_MAX: usize = 3;
@@ -109,7 +109,7 @@ fn yes_or_no(count: usize, language: Language) -> Statement {
 }
 
 fn tested(column: &Column, language: Language) -> Statement {
-    let count = column.answers().filter(|answer| answer.verdict != Verdict::NotTested).count();
+    let count = column.answers().filter(|answer| answer.verdict != AnswerVerdict::NotTested).count();
     let all = column.cells.len();
     Statement {
         text: localized!(language, "{all} 种中的 {count} 种", "{count} of {all}"),
@@ -130,7 +130,7 @@ impl Question {
 
     /// `None` if the answer cannot tell.
     fn is_in(self, answer: &Answer) -> Option<bool> {
-        if answer.verdict == Verdict::NotTested {
+        if answer.verdict == AnswerVerdict::NotTested {
             return None;
         }
         let numbers = answer.numbers.as_ref();
@@ -141,10 +141,10 @@ impl Question {
             }
             Question::StaleReads => {
                 let mut results = answer.runs.iter().map(|run| (run.verdict, run.data));
-                let is_proved = results.any(|result| result == (Verdict::Unsafe, Some(Data::Stale)));
+                let is_proved = results.any(|result| result == (AnswerVerdict::Unsafe, Some(Data::Stale)));
                 (numbers.and_then(|numbers| numbers.stale_reads), is_proved)
             }
-            Question::AnyHarm if answer.verdict == Verdict::Unsafe => return Some(true),
+            Question::AnyHarm if answer.verdict == AnswerVerdict::Unsafe => return Some(true),
             Question::AnyHarm if Question::StaleReads.is_in(answer) == Some(true) => return Some(true),
             Question::AnyHarm => return Question::Loss.is_in(answer),
         };
@@ -176,7 +176,7 @@ impl Question {
             statement.text = localized!(language, "是，没有故障时也会", "yes, even without a fault");
             statement.is_harm = true;
         } else if tested.is_empty() {
-            statement.text = Verdict::NotTested.word(language).to_owned();
+            statement.text = AnswerVerdict::NotTested.word(language).to_owned();
         } else if is_outside {
             // No store promises to survive these.
             return Statement { is_harm: false, ..statement };
@@ -191,7 +191,7 @@ impl Question {
         };
         // A cell in which the fault has added nothing needs no note of its own.
         let is_unsafe = |row: &&RowHeading| {
-            column.answer(&row.id).is_some_and(|answer| answer.verdict == Verdict::Unsafe)
+            column.answer(&row.id).is_some_and(|answer| answer.verdict == AnswerVerdict::Unsafe)
         };
         let by_faults = Vec::from_iter(harmed.iter().copied().filter(is_unsafe));
         if !by_faults.is_empty() && by_faults.iter().all(is_documented) {
@@ -220,10 +220,10 @@ fn named_faults(rows: &[&RowHeading], language: Language) -> String {
 /// A broken lock or lease is neither a loss nor a stale read, and must not leave the summary looking clean.
 fn other_violations<'c>(profile: &Profile, column: &'c Column) -> Vec<&'c Answer> {
     let is_other = |answer: &&Answer| {
-        matches!(answer.verdict, Verdict::Unsafe | Verdict::UnsafeWithoutFault)
+        matches!(answer.verdict, AnswerVerdict::Unsafe | AnswerVerdict::UnsafeWithoutFault)
             && [Question::Loss, Question::StaleReads].iter().all(|question| {
                 let is_usual =
-                    answer.verdict == Verdict::UnsafeWithoutFault && question.needs_no_fault(column);
+                    answer.verdict == AnswerVerdict::UnsafeWithoutFault && question.needs_no_fault(column);
                 question.is_in(answer) != Some(true) && !is_usual
             })
     };
@@ -231,7 +231,7 @@ fn other_violations<'c>(profile: &Profile, column: &'c Column) -> Vec<&'c Answer
         // A violation that needed a fault outside the fault model is counted as the harm of those faults.
         column
             .answer(&row.id)
-            .filter(|answer| row.fault_model == FaultModel::Inside || answer.verdict != Verdict::Unsafe)
+            .filter(|answer| row.fault_model == FaultModel::Inside || answer.verdict != AnswerVerdict::Unsafe)
     };
     profile.rows.iter().filter_map(counted_answer).filter(is_other).collect()
 }
@@ -251,7 +251,7 @@ fn failover(column: &Column, language: Language) -> Statement {
         return only(words::no_answer(column.cells.contains_key(faults::failover_row()), language));
     };
     let Some(outage) = outage_of_writes(answer) else {
-        return only(Verdict::NotTested.word(language).to_owned());
+        return only(AnswerVerdict::NotTested.word(language).to_owned());
     };
     let counted_runs = answer.runs.iter().filter(|run| !is_cut_short(run));
     let mut outages: Vec<Outage> = counted_runs.filter_map(|run| run.service?.writes).collect();
@@ -286,7 +286,7 @@ fn is_failover(outage: &Outage) -> bool {
 }
 
 fn outage_of_writes(answer: &Answer) -> Option<Outage> {
-    if answer.verdict == Verdict::NotTested {
+    if answer.verdict == AnswerVerdict::NotTested {
         return None;
     }
     if let Some(service) = answer.service {

@@ -12,7 +12,7 @@ use util::exit::Exit;
 
 use super::summary::Statement;
 use super::{Table, TableCell, TableRow};
-use crate::Verdict;
+use crate::AnswerVerdict;
 
 const GAP: usize = 2;
 /// A situation is wrapped, but not to less than this.
@@ -180,10 +180,12 @@ impl Table {
 
     fn cell_lines(&self, cell: &TableCell, detail: Detail, style: Style) -> Vec<String> {
         let mut text = match cell.verdict {
-            Some(Verdict::Safe) => style.good(&cell.word),
-            Some(Verdict::Unsafe) => style.bad(&cell.word),
-            Some(Verdict::Stalls | Verdict::NeedsOperator) => style.warn(&cell.word),
-            Some(Verdict::NotTested | Verdict::UnsafeWithoutFault) | None => style.faint(&cell.word),
+            Some(AnswerVerdict::Safe) => style.good(&cell.word),
+            Some(AnswerVerdict::Unsafe) => style.bad(&cell.word),
+            Some(AnswerVerdict::Stalls | AnswerVerdict::NeedsOperator) => style.warn(&cell.word),
+            Some(AnswerVerdict::NotTested | AnswerVerdict::UnsafeWithoutFault) | None => {
+                style.faint(&cell.word)
+            }
         };
         if detail == Detail::WithNumbers && !cell.brief.is_empty() {
             let brief = &cell.brief;

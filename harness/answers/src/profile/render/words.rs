@@ -11,21 +11,21 @@ use super::headings::{self, Heading};
 use super::{Gate, code, plain};
 use crate::profile::gate::{Change, ChangeKind, Comparison};
 use crate::profile::{Column, Measured, NoteKind, Profile};
-use crate::{Answer, NotTested, Verdict};
+use crate::{Answer, AnswerVerdict, NotTested};
 
-pub(super) const VERDICTS: [Verdict; 6] = [
-    Verdict::Safe,
-    Verdict::Stalls,
-    Verdict::NeedsOperator,
-    Verdict::Unsafe,
-    Verdict::UnsafeWithoutFault,
-    Verdict::NotTested,
+pub(super) const VERDICTS: [AnswerVerdict; 6] = [
+    AnswerVerdict::Safe,
+    AnswerVerdict::Stalls,
+    AnswerVerdict::NeedsOperator,
+    AnswerVerdict::Unsafe,
+    AnswerVerdict::UnsafeWithoutFault,
+    AnswerVerdict::NotTested,
 ];
 
 /// The word in a cell. The summary says once that a store is wrong without any fault, so its cells say only what their fault did.
-pub fn verdict(verdict: Verdict, language: Language) -> String {
+pub fn verdict(verdict: AnswerVerdict, language: Language) -> String {
     match verdict {
-        Verdict::UnsafeWithoutFault => localized!(language, "无额外损害", "no added harm"),
+        AnswerVerdict::UnsafeWithoutFault => localized!(language, "无额外损害", "no added harm"),
         other => other.word(language).to_owned(),
     }
 }
@@ -134,8 +134,8 @@ pub(super) fn unusual_size(profile: &Profile, id: &str, language: Language) -> O
 pub(super) fn runs_of_cells(profile: &Profile, language: Language) -> Option<String> {
     let counts: Vec<usize> = profile
         .answers()
-        .filter(|answer| answer.verdict != Verdict::NotTested)
-        .map(|answer| answer.runs.iter().filter(|run| run.verdict != Verdict::NotTested).count())
+        .filter(|answer| answer.verdict != AnswerVerdict::NotTested)
+        .map(|answer| answer.runs.iter().filter(|run| run.verdict != AnswerVerdict::NotTested).count())
         .collect();
     let (fewest, most) = (*counts.iter().min()?, *counts.iter().max()?);
     let (all, single) = (counts.len(), counts.iter().filter(|count| **count == 1).count());
@@ -153,7 +153,7 @@ pub(super) fn runs_of_cells(profile: &Profile, language: Language) -> Option<Str
     }
 }
 
-pub(super) fn attempts(earlier: &[Verdict], language: Language) -> Option<String> {
+pub(super) fn attempts(earlier: &[AnswerVerdict], language: Language) -> Option<String> {
     if earlier.is_empty() {
         return None;
     }

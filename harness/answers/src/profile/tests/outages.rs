@@ -101,7 +101,7 @@ fn an_outage_fails_only_beyond_its_noise_and_never_for_the_scenarios_own_wait() 
 #[test]
 fn every_attempt_and_every_run_must_show_the_same_growth() {
     let (usual, slow, slow_reads) = (writes(own(1000)), writes(own(4000)), reads(own(4000)));
-    let untested = answer(&three_rows()[0], Verdict::NotTested);
+    let untested = answer(&three_rows()[0], AnswerVerdict::NotTested);
     for (attempts, outcome) in [
         (&[&slow][..], IS_REPEATED),
         (&[&slow, &slow], IS_REPEATED),

@@ -13,7 +13,7 @@ fn concluded(id: &str, change: impl Fn(&mut Vec<Answer>)) -> String {
     let service =
         Service { writes: Some(writes), reads: None, limit_ms: 5000, before_fault: None, during_fault: None };
     let safe = |row| Answer {
-        verdict: Verdict::Safe,
+        verdict: AnswerVerdict::Safe,
         data: Some(Data::Kept),
         service: Some(service),
         numbers: Some(Numbers { stale_reads: Some(0), ..Numbers::default() }),
@@ -39,7 +39,7 @@ fn a_loss_in_any_run_is_a_yes_that_names_only_its_situation() {
 fn a_no_rests_only_on_the_rows_that_can_tell() {
     let text = concluded("lost-writes", |answers| {
         answers.truncate(4);
-        answers[1].verdict = Verdict::NotTested;
+        answers[1].verdict = AnswerVerdict::NotTested;
         answers[2].data = None;
         answers[3].data = Some(Data::Wrong);
     });
