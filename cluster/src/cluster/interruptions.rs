@@ -10,7 +10,6 @@ use crate::system::NodeId;
 
 /// A node whose calls on files can fail with EINTR because of the harness.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct InterruptibleNode {
     pub node: NodeId,
     /// Whether it has logged that error, and no node has crashed without doing so.
@@ -49,7 +48,7 @@ impl NodeHost {
 impl Cluster {
     /// The node that matters most of those whose calls the harness may have interrupted.
     pub fn interruptible_node(&self) -> Option<InterruptibleNode> {
-        // The bundled stores and etcd need no tracer, because their signal handlers have `SA_RESTART`.
+        // The bundled stores need no tracer, because their signal handlers have `SA_RESTART`.
         if self.system.is_one_process() {
             return None;
         }

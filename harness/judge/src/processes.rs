@@ -72,7 +72,7 @@ fn hint_at_supervisor(suite: &Suite, record: &RunRecord) -> Option<String> {
     let exit = record.first_unexpected_exit()?;
     let may_be_on_purpose =
         exit.has_exit_code() && exit.words.as_deref().is_none_or(|line| Alarm::of(line) <= Alarm::Fatal);
-    let has_store_file = suite.system.facts().stated_port.is_some();
+    let has_store_file = suite.system.facts().has_store_file;
     let may_lack_room = limitations::low_host_disk(record).is_some_and(|(disk, _)| disk.is_nearly_full());
     if !may_be_on_purpose || !has_store_file || may_lack_room {
         return None;
