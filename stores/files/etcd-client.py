@@ -3,6 +3,8 @@
 A call sends a further request only if the earlier ones have provably changed nothing. So the last request decides its outcome.
 The gateway writes bytes in base64 and 64-bit numbers as strings, and leaves out the fields that are zero or empty.
 """
+from __future__ import annotations
+
 import base64
 import http.client
 import json
@@ -10,9 +12,13 @@ import select
 import sys
 import time
 import urllib.parse
+from collections.abc import Callable
+from typing import Any
+
+Json = dict[str, Any]
 
 START = json.loads(sys.stdin.readline())
-TIMEOUT = START["timeout_ms"] / 1000
+TIMEOUT: float = START["timeout_ms"] / 1000
 NODES = list(START["nodes"])
 # These statuses reject the request itself. 408 also stands for a request that was cancelled half-way.
 REJECTIONS = (400, 401, 403, 404, 405)
@@ -25,21 +31,21 @@ class NoEffect(Exception):
 class Gateway:
     """The connections to the nodes. Each call begins at the home node."""
 
-    def __init__(self):
-        self.connections = {}
+    def __init__(self) -> None:
+        self.connections: dict[str, http.client.HTTPConnection] = {}
 
-    def begin(self):
+    def begin(self) -> None:
         home = NODES.index(START["home"]) if START["home"] in NODES else 0
         self.node, *self.untried = NODES[home:] + NODES[:home]
-        self.deadline = time.monotonic() + TIMEOUT
+        self.deadline: float = time.monotonic() + TIMEOUT
 
-    def time_left(self):
+    def time_left(self) -> float:
         left = self.deadline - time.monotonic()
         if left <= 0:
             raise NoEffect("the time was over before the request was sent")
         return left
 
-    def connect(self):
+    def connect(self) -> http.client.HTTPConnection:
         """A connection to the present node, or to the next one that accepts it."""
         while True:
             connection = self.connections.pop(self.node, None)
@@ -55,7 +61,7 @@ class Gateway:
                     raise NoEffect(f"no connection: {error}") from error
                 self.node = self.untried.pop(0)
 
-    def ask(self, method, request):
+    def ask(self, method: str, request: Json) -> Json:
         connection = self.connect()
         connection.sock.settimeout(self.time_left())
         connection.request("POST", f"/v3/kv/{method}", json.dumps(request).encode())
@@ -70,27 +76,27 @@ class Gateway:
         return answer
 
 
-def reason(body):
+def reason(body: bytes) -> str:
     try:
         error = json.loads(body)
-        return error.get("message") or error["error"]
+        return str(error.get("message") or error["error"])
     except (ValueError, KeyError, AttributeError):
         return "no reason given"
 
 
-def encoded(value):
+def encoded(value: object) -> str:
     return base64.b64encode(str(value).encode()).decode()
 
 
-def decoded(pair):
+def decoded(pair: Json) -> str:
     return base64.b64decode(pair.get("value", "")).decode()
 
 
-def path(kind, call, rest=""):
+def path(kind: str, call: Json, rest: str = "") -> str:
     return encoded(f"{kind}/{urllib.parse.quote(call['key'], safe='')}{rest}")
 
 
-def content(pairs):
+def content(pairs: list[Json]) -> object:
     """The register or the list that a range has found. A list is stored as JSON."""
     if not pairs:
         return None
@@ -101,31 +107,31 @@ def content(pairs):
         return text
 
 
-def find(**request):
+def find(**request: object) -> list[Json]:
     try:
-        return etcd.ask("range", request).get("kvs", [])
+        return list(etcd.ask("range", request).get("kvs", []))
     except (OSError, ValueError, http.client.HTTPException) as error:
         raise NoEffect(str(error)) from error
 
 
-def put_if(key, value, comparison):
+def put_if(key: str, value: object, comparison: Json) -> list[Json] | None:
     """Returns None if the comparison has held, and else what a read of the key has found."""
     put = {"request_put": {"key": key, "value": encoded(value)}}
     answer = etcd.ask("txn", {"compare": [{"key": key, **comparison}], "success": [put], "failure": [{"request_range": {"key": key}}]})
     return None if answer.get("succeeded") else answer["responses"][0]["response_range"].get("kvs", [])
 
 
-def cas(call):
+def cas(call: Json) -> Json:
     expected = call["expected"]
     comparison = {"target": "VERSION", "version": "0"} if expected is None else {"target": "VALUE", "value": encoded(expected)}
     found = put_if(path("kv", call), call["new"], comparison)
     return {"ok": None} if found is None else {"mismatch": content(found)}
 
 
-def append(call):
+def append(call: Json) -> Json:
     """etcd has no append. This reads the list and writes it back, unless another client was faster."""
     key = path("kv", call)
-    found = find(key=key)
+    found: list[Json] | None = find(key=key)
     while found is not None:
         elements = content(found) or []
         if not isinstance(elements, list):
@@ -135,12 +141,12 @@ def append(call):
     return {"ok": None}
 
 
-def change(method, **request):
+def change(method: str, **request: object) -> Json:
     etcd.ask(method, request)
     return {"ok": None}
 
 
-CALLS = {
+CALLS: dict[str, Callable[[Json], Json]] = {
     "read": lambda call: {"ok": content(find(key=path("kv", call)))},
     "local-read": lambda call: {"ok": content(find(key=path("kv", call), serializable=True))},
     "write": lambda call: change("put", key=path("kv", call), value=encoded(call["value"])),

@@ -82,9 +82,9 @@ def call(function, key, value):
     if function not in READS and may_refuse and os.path.exists(f"{DATA}/broken"):
         print("refused a write", flush=True)
         return BUSY
-    if function not in READS and has("keeps-reserve") and os.path.exists(f"{DATA}/broken"):
-        if shutil.disk_usage(DATA).free < RESERVE_BYTES:
-            return BUSY
+    keeps_reserve = function not in READS and has("keeps-reserve") and os.path.exists(f"{DATA}/broken")
+    if keeps_reserve and shutil.disk_usage(DATA).free < RESERVE_BYTES:
+        return BUSY
     is_write_at_restarted_follower = RAFT.is_restarted and RAFT.role != "leader" and function not in READS
     if has("forwards-once") and is_write_at_restarted_follower:
         return BUSY
