@@ -177,8 +177,9 @@ fn every_fault_is_used_by_a_suite_and_those_for_any_process_by_one_of_etcd() {
     for kind in nemesis::faults::registry() {
         assert!(used.contains(kind.name), "no suite uses {}", kind.name);
         let fits = etcd.lacks(words.fault(kind.name).expect("a fault"), &crate::defaults(kind.settings));
-        // etcd changes its members only after 5 s without trouble, which a mix of faults does not leave it.
-        if fits.is_empty() && !unsafe_by_nature.contains(&kind.name) && kind.name != "remove-member" {
+        // Changes of members and of settings do not work on just any process.
+        let needs = (kind.needs)(&crate::defaults(kind.settings));
+        if fits.is_empty() && !unsafe_by_nature.contains(&kind.name) && !needs.returns && !needs.starts {
             assert!(of_etcd.contains(kind.name), "no suite of etcd uses {}", kind.name);
         }
     }
