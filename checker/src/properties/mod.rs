@@ -60,7 +60,7 @@ pub(crate) use converges::judge_earlier_reads;
 pub use exercises::RecordedExercise;
 pub use harm::Harm;
 pub use input::{Disturbances, PropertyInput, Run};
-pub use lease_expiry::{LeaseJudgement, LeaseViolation, judge_leases};
+pub use lease_expiry::{LeaseJudgement, judge_leases};
 
 use vocabulary::event::EventKinds;
 

@@ -34,14 +34,14 @@ mod versions;
 mod watch;
 
 pub use anomaly::Anomaly;
-pub use explain::{Dependency, dependencies, describe};
+pub use explain::describe;
 pub use level::{Consistency, Isolation};
 pub use read::{RecordedTransactions, TransactionReader, looks_like, objects_in, read, read_from};
 pub use survey::{Survey, survey};
 
 use crate::history::{ProcessId, Value};
 use crate::sort;
-use crate::verdict::{Budget, Cause, Counterexample, Coverage, Verdict};
+use crate::verdict::{Budget, Cause, Coverage, Verdict};
 use anomaly::FoundAnomaly;
 use watch::BudgetWatch;
 
@@ -103,9 +103,9 @@ pub enum MicroOp {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transaction {
     pub process: ProcessId,
-    /// The position of its invocation in the history.
+    /// The number of its invocation among the events, from 1. It is 0 in a history that has no invocations.
     pub invoked: usize,
-    /// The position of its completion; `usize::MAX` if it has none.
+    /// The number of its completion; `usize::MAX` if it has none.
     pub completed: usize,
     /// The times of the invocation and the completion, in nanoseconds, or in lines if the history has no
     /// times.
@@ -137,6 +137,11 @@ impl Transactions {
 }
 
 impl Transaction {
+    /// The position of its first event, as in [`Evidence::call`](crate::verdict::Evidence::call).
+    pub fn call(&self) -> usize {
+        if self.invoked == 0 { self.completed } else { self.invoked }.saturating_sub(1)
+    }
+
     fn bytes(&self) -> usize {
         let seen = |step: &MicroOp| match step {
             MicroOp::Read { seen: Some(seen), .. } => size_of_val::<[Element]>(seen),
@@ -170,22 +175,16 @@ pub fn check_at(
             names.iter().filter(|&&name| name != first.anomaly).map(Anomaly::to_string).collect();
         let also =
             if others.is_empty() { String::new() } else { format!(" (also found: {})", others.join(", ")) };
-        return Verdict::Violated(Counterexample {
-            summary: format!("{}: {}{also}", first.anomaly, first.why),
-            evidence: explain::evidence(transactions, objects, first),
-        });
+        let why = first.why.clone().opening_with(format!("{}: ", first.anomaly)).and(also);
+        let named = FoundAnomaly { why, ..first.clone() };
+        return Verdict::Violated(explain::counterexample(transactions, objects, named));
     }
     match looked {
         Err(cause) => Verdict::Inconclusive(cause),
-        Ok(()) => Verdict::Holds(Coverage {
-            examined: transactions
-                .list
-                .iter()
-                .filter(|transaction| transaction.fate == Fate::Committed)
-                .count() as u64,
-            unit: "committed transactions".to_owned(),
-            power: None,
-        }),
+        Ok(()) => Verdict::Holds(Coverage::new(
+            transactions.list.iter().filter(|transaction| transaction.fate == Fate::Committed).count() as u64,
+            "committed transactions",
+        )),
     }
 }
 
@@ -225,15 +224,3 @@ fn look(
     let graph = graph::Graph::new(transactions, &writers, &versions, watch)?;
     cycles::search(transactions, &graph, &versions, level, watch, found)
 }
-
-#[deprecated(note = "renamed to `TransactionReader`")]
-#[doc(hidden)]
-pub type Reader = TransactionReader;
-
-#[deprecated(note = "renamed to `RecordedTransactions`")]
-#[doc(hidden)]
-pub type Recorded = RecordedTransactions;
-
-#[deprecated(note = "renamed to `MicroOp`")]
-#[doc(hidden)]
-pub use self::MicroOp as Step;

@@ -132,6 +132,7 @@ pub struct Check {
     pub expected: Expected,
     /// Milliseconds that the judgement took.
     pub took_ms: u64,
+    #[serde(deserialize_with = "rundir::older_releases::verdicts::read")]
     pub verdict: Verdict,
     /// What its violation shows in this run. The results of older releases do not say.
     #[serde(default, skip_serializing_if = "Option::is_none")]

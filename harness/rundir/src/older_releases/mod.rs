@@ -5,6 +5,7 @@
 
 pub mod phrases;
 pub(crate) mod record;
+pub mod verdicts;
 
 use stores::system::NodeId;
 
