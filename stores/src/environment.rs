@@ -252,7 +252,7 @@ mod tests {
         let secrets = Secrets::new(values.iter().flat_map(|(value, name)| Secret::all_in(value, name)));
         for (text, masked) in [
             ("at postgresql://kv:s3same@db/test with s3same", "at <url> with <url>"),
-            (r"'first-line\nsecond-line'", r"'<key>\n<key>'"),
+            (r"'first-line\nsecond-line' or first-line second-line", "'<key>' or <key> <key>"),
             ("token-12token-1 é", "<long token-1><short> é"),
             ("token-2", "token-2"),
             (r#"["a\"b\\c-123", "\"a\\\"b\\\\c-123\""]"#, r#"["<quoted>", "\"<quoted>\""]"#),

@@ -8,7 +8,6 @@ use crate::params::Params;
 use crate::verdict::{Budget, Cause};
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Anomalies {
     /// The acknowledged updates of the keys that were judged against a final read.
     pub checked_updates: u64,
@@ -28,7 +27,6 @@ pub struct Anomalies {
 
 /// A read that missed an update which was acknowledged before the read began.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StaleRead {
     /// When the read was answered, in nanoseconds since the start of the run.
     pub returned: u64,

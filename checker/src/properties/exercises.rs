@@ -11,7 +11,6 @@ use crate::verdict::{Budget, Verdict};
 
 /// The workload of such a history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum RecordedExercise {
     /// Jepsen's `[:send key message]` and `[:poll]`.
     Kafka,

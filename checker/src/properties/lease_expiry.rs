@@ -65,7 +65,6 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 
 /// The verdict, and a sentence for each promise that the run could not test.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct LeaseJudgement {
     pub verdict: Verdict,
     pub unchecked: Vec<String>,

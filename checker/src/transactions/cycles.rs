@@ -5,7 +5,7 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::anomaly::{Anomaly, FoundAnomaly, Time};
+use super::anomaly::FoundAnomaly;
 use super::components::Components;
 use super::graph::{DependencyKind, Graph, Kinds};
 use super::level::Isolation;
@@ -14,7 +14,7 @@ use super::versions::Versions;
 use super::watch::BudgetWatch;
 use super::{Transactions, explain};
 use crate::sort;
-use crate::verdict::Cause;
+use crate::verdict::{Anomaly, Cause, Time};
 
 /// A kind of cycle: one dependency of the kind `must`, closed by a way of others.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]

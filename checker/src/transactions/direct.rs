@@ -2,13 +2,13 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::anomaly::{Anomaly, FoundAnomaly};
+use super::anomaly::FoundAnomaly;
 use super::explain::{called, element, list};
 use super::own;
 use super::versions::{AppendPosition, Versions, Writers, reads};
 use super::watch::BudgetWatch;
 use super::{Element, Fate, MicroOp, Transactions};
-use crate::verdict::{Cause, PERHAPS_UNKNOWN, Summary};
+use crate::verdict::{Anomaly, Cause, PERHAPS_UNKNOWN, Summary};
 
 /// The first occurrence of each kind of anomaly, as far as the budget reaches. Returns the lists whose reads contradict
 /// each other or themselves, so that nobody knows the order of their elements.

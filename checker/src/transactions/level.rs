@@ -1,6 +1,6 @@
 //! Levels of consistency, by what they forbid.
 
-use super::anomaly::{Anomaly, Time};
+use crate::verdict::{Anomaly, Time};
 
 /// A level of consistency. Each forbids what the ones before it forbid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Default)]

@@ -33,7 +33,7 @@ mod uncommitted;
 mod versions;
 mod watch;
 
-pub use anomaly::Anomaly;
+pub use crate::verdict::Anomaly;
 pub use explain::describe;
 pub use level::{Consistency, Isolation};
 pub use read::{RecordedTransactions, TransactionReader, looks_like, objects_in, read, read_from};
@@ -58,7 +58,6 @@ pub enum Fate {
 ///
 /// Transactions on registers have the form of those on lists: a write is a [`MicroOp::Append`], and a read sees one element or none.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Objects {
     #[default]
     Lists,

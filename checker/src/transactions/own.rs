@@ -2,11 +2,12 @@
 
 use rustc_hash::{FxHashMap, FxHashSet};
 
-use super::anomaly::{Anomaly, FoundAnomaly};
+use super::anomaly::FoundAnomaly;
 use super::direct::found_anomaly;
 use super::explain::{called, element, list};
 use super::versions::Versions;
 use super::{Element, Fate, MicroOp, Transactions};
+use crate::verdict::Anomaly;
 
 /// A transaction's knowledge of a list, from its own earlier steps.
 #[derive(Default)]

@@ -16,7 +16,6 @@ const LEVELS: [Consistency; 5] = [
 
 /// The result of [`survey`].
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Survey {
     /// `None` if the history satisfies no level.
     pub strongest: Option<Isolation>,

@@ -6,8 +6,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Evidence, ProcessNamer, Summary};
-use crate::transactions::Anomaly;
+use super::{Anomaly, Evidence, ProcessNamer, Summary};
 
 /// The smallest evidence known for a violation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

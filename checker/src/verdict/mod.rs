@@ -1,10 +1,12 @@
 //! The verdict of a property: three answers, and the evidence for each.
 
+mod anomaly;
 mod counterexample;
 mod evidence;
 mod render;
 mod summary;
 
+pub use anomaly::{Anomaly, Time};
 pub use counterexample::{Counterexample, Dependency, LeaseViolation, Relation, ViolationKind};
 pub use evidence::{Actor, Caller, Evidence, ProcessNamer, process_name};
 pub use render::{milliseconds, render, render_in_seconds, render_since, seconds};

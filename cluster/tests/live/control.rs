@@ -16,7 +16,7 @@ use stores::edit::{DataEdit, FileEdit, SeedEntry};
 use stores::messages::{MessageAction, MessageFilter, MessageKind, MessageOrder, MessagePick, MessageRule};
 use stores::order::{Belief, Elections, Failpoint, FailpointAction, Fsync, MemberChange, MemberRole, Order};
 use stores::raftkv::RaftKv;
-use stores::system::{Direct, NodeId, ReadMode, Role, System, View, WriteMode};
+use stores::system::{Direct, NodeId, ReadMode, Role, View, WriteMode};
 use stores::view::{EntryKind, LogEntry, Vote};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 

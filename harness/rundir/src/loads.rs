@@ -10,7 +10,6 @@ pub const FILE: &str = "loads";
 
 /// What the recording process watches.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Watch {
     /// The nodes, for the whole run.
     Nodes,

@@ -57,7 +57,6 @@ pub struct CallCounts {
 /// What a host lacks for a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Lack {
     /// The namespaces of the sandbox.
     Sandbox,

@@ -110,7 +110,6 @@ impl From<Exit> for ExitCode {
 
 /// Why a command or a run cannot go on. Callers tell failures apart by `exit`, never by the message.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Failure {
     pub exit: Exit,
     /// What happened, where, and what to do.

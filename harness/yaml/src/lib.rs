@@ -12,5 +12,6 @@ pub mod encoding;
 pub mod fields;
 mod placeholders;
 pub mod scalars;
+pub mod template;
 pub mod tree;
 pub mod words;

@@ -3,11 +3,11 @@
 use super::facts::Facts;
 use super::graph::Link;
 use super::search::{Conflict, Cycle};
-use crate::transactions::anomaly::{Anomaly, FoundAnomaly, Time};
+use crate::transactions::anomaly::FoundAnomaly;
 use crate::transactions::explain::{called, held};
 use crate::transactions::graph::DependencyKind;
 use crate::transactions::{MicroOp, Transactions};
-use crate::verdict::Dependency;
+use crate::verdict::{Anomaly, Dependency, Time};
 
 /// The anomaly that a conflict without free choices proves.
 pub(super) fn anomaly(all: &Transactions, facts: &Facts, conflict: &Conflict) -> FoundAnomaly {

@@ -4,11 +4,11 @@
 
 use rustc_hash::FxHashMap;
 
-use crate::transactions::anomaly::{Anomaly, FoundAnomaly};
+use crate::transactions::anomaly::FoundAnomaly;
 use crate::transactions::explain::{called, element, held};
 use crate::transactions::watch::BudgetWatch;
 use crate::transactions::{Consistency, Element, Fate, Isolation, MicroOp, Transactions};
-use crate::verdict::{Cause, PERHAPS_UNKNOWN, Summary};
+use crate::verdict::{Anomaly, Cause, PERHAPS_UNKNOWN, Summary};
 
 /// A state of a register that other transactions may read.
 #[derive(Default)]

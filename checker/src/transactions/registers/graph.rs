@@ -9,8 +9,8 @@ use std::collections::VecDeque;
 use rustc_hash::{FxHashMap, FxHashSet};
 
 use crate::sort;
-use crate::transactions::anomaly::Time;
 use crate::transactions::graph::DependencyKind;
+use crate::verdict::Time;
 
 /// A dependency that begins at a transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -13,11 +13,10 @@ use rustc_hash::{FxHashMap, FxHashSet};
 use super::facts::Facts;
 use super::graph::{Acyclic, Edge, Link};
 use crate::sort;
-use crate::transactions::anomaly::Time;
 use crate::transactions::graph::DependencyKind::{self, Process, Realtime, Rw, Wr, Ww};
 use crate::transactions::watch::BudgetWatch;
 use crate::transactions::{Consistency, Fate, Isolation, Transactions};
-use crate::verdict::Cause;
+use crate::verdict::{Cause, Time};
 
 /// Two versions of one register, the earlier one first.
 pub(super) type Pair = (usize, usize);

@@ -9,9 +9,9 @@ use rand::seq::IndexedRandom;
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
-use super::super::anomaly::Time;
 use super::super::*;
 use super::judge;
+use crate::verdict::Time;
 
 /// The lists of all keys at one moment.
 type State = Vec<Vec<Element>>;

@@ -3,9 +3,9 @@
 use rand::SeedableRng;
 use rand_chacha::ChaCha8Rng;
 
-use super::super::anomaly::Time;
 use super::super::*;
 use super::orders::random;
+use crate::verdict::Time;
 
 /// The reason why one transaction depends on another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -205,14 +205,18 @@ impl RunTimeline {
             let commits = timeline.commit_rows(&reports);
             timeline.facts.extend(commits);
         }
-        if let Some(Check { verdict: Verdict::Violated(found), .. }) = check
-            && let ViolationKind::MissedUpdate { good, wrong, seen_again } = found.kind
-            && let Some((good, wrong)) = recorded.history.call(good).zip(recorded.history.call(wrong))
-        {
-            let seen_again = seen_again.and_then(|read| recorded.history.call(read));
-            timeline.after_proof = timeline.rows_after_proof(&good, &wrong, seen_again);
-        }
+        timeline.after_proof = check
+            .and_then(|check| timeline.after_missed_update(check, &recorded.history))
+            .unwrap_or_default();
         timeline
+    }
+
+    /// The rows that follow the proof, if the violation of the check is a missed update.
+    fn after_missed_update(&self, check: &Check, history: &Recording) -> Option<Vec<Row>> {
+        let Verdict::Violated(found) = &check.verdict else { return None };
+        let ViolationKind::MissedUpdate { good, wrong, seen_again } = found.kind else { return None };
+        let seen_again = seen_again.and_then(|read| history.call(read));
+        Some(self.rows_after_proof(&history.call(good)?, &history.call(wrong)?, seen_again))
     }
 }
 

@@ -6,9 +6,9 @@
 //! as a suite of its own.
 
 use util::suggest;
+use yaml::template::CellValues;
 
 use super::called;
-use super::template::CellValues;
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use crate::fields::{Fields, scalar};
 use crate::model::Suite;

@@ -18,7 +18,6 @@ mod programs;
 mod question;
 mod steps;
 mod system;
-mod template;
 mod thresholds;
 mod workload;
 mod writes;
@@ -84,7 +83,7 @@ pub(super) fn file(
 ) -> Option<DecodedFile> {
     let question = question::read(matrix::entry(root, "question"), out);
     let Some(matrix) = matrix::entry(root, "matrix") else {
-        let filled = template::CellValues::none().fill_in(root, out).map(|(filled, _)| filled);
+        let filled = yaml::template::CellValues::none().fill_in(root, out).map(|(filled, _)| filled);
         let suite = suite(filled.as_ref().unwrap_or(root), sets, &[], vocabulary, out);
         return Some((question?, vec![suite?]));
     };

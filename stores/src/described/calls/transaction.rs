@@ -13,7 +13,7 @@ use tokio::time::timeout_at;
 use vocabulary::sql::{Reads, TransactionOptions};
 use vocabulary::{Key, Op, Reply, Value};
 
-use super::super::sql::errors::{ErrorClass, Commit};
+use super::super::sql::errors::{Commit, ErrorClass};
 use super::super::sql::statements::list_in;
 use super::super::sql::{Connection, Database, LoginError, Pool, Response};
 use super::super::{CallTemplate, DIGEST, ISOLATION_LEVEL, LOCAL_READ, Transport, steps};

@@ -17,7 +17,7 @@ const NODES_MAX: usize = 20_000;
 const TEXT_MAX: usize = 64 * 1024;
 
 /// The values of a cell.
-pub(super) struct CellValues<'n> {
+pub struct CellValues<'n> {
     /// The cell's name; `None` for a suite without a matrix.
     cell: Option<&'n str>,
     entries: &'n [MapEntry],
@@ -34,7 +34,7 @@ struct Filling<'v, 'o> {
 
 impl<'n> CellValues<'n> {
     /// The values of a cell; `None` if they are no map.
-    pub(super) fn read(entry: Option<&'n MapEntry>, cell: &'n str, out: &mut Diagnostics) -> Option<Self> {
+    pub fn read(entry: Option<&'n MapEntry>, cell: &'n str, out: &mut Diagnostics) -> Option<Self> {
         let entries = match entry.map(|entry| &entry.value) {
             None => &[][..],
             Some(YamlNode { value: YamlValue::Map(entries), .. }) => entries,
@@ -48,12 +48,12 @@ impl<'n> CellValues<'n> {
     }
 
     /// No values at all: every template is a problem.
-    pub(super) fn none() -> Self {
+    pub fn none() -> Self {
         Self { cell: None, entries: &[] }
     }
 
     /// The tree with every template filled in, and what each stands for; `None` if one has no value.
-    pub(super) fn fill_in(
+    pub fn fill_in(
         &self,
         root: &YamlNode,
         out: &mut Diagnostics,
