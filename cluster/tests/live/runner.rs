@@ -124,8 +124,8 @@ impl Programs {
             to
         };
         let own = std::env::current_exe().expect("the current executable");
-        let built = own.ancestors().nth(2).map(|target| target.join("raftcheck"));
-        let built = built.filter(|built| built.is_file() && std::env::var_os(BUNDLED).is_none());
+        let built = own.ancestors().map(|folder| folder.join("raftcheck")).find(|built| built.is_file());
+        let built = built.filter(|_| std::env::var_os(BUNDLED).is_none());
         Self {
             own: copy(&own, "program"),
             bundled: built.map(|built| copy(&built, "node")),
