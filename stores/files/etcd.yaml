@@ -4,7 +4,7 @@
 name: etcd
 about: etcd 3.4 or later as installed on this host, through its JSON gateway
 install: apt-get install -y etcd-server python3
-version: "{program} --version"
+version: sh -c '"$0" --version | sed "s/^etcd Version. //"' {program}
 settings:
   program: { default: etcd }
   heartbeat-ms: { default: 100 }

@@ -7,6 +7,7 @@
 //! Each key is declared once, in the file that reads it. See `key.rs`.
 
 mod calls;
+pub mod etcd;
 mod forms;
 mod function_docs;
 mod hunt;
