@@ -9,6 +9,7 @@
 #![forbid(unsafe_code)]
 
 mod calls;
+pub mod etcd;
 mod forms;
 mod function_docs;
 mod hunt;
