@@ -60,7 +60,8 @@ fn store(habits: &str) -> Twin {
 /// A correct store whose first cluster gets this variable. `marks` lies apart from the store, whose fingerprint must not change.
 fn with_other_first_cluster(marks: &Place, variable: &str) -> Place {
     let command = format!("mkdir {}/{{name}} && export {variable}", marks.path().display());
-    store("failover").before_start(&command).place()
+    let writable = format!("writable: {}", marks.path().display());
+    store("failover").store(&writable).before_start(&command).place()
 }
 
 /// The samples in each file of the cache.
