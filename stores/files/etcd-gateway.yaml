@@ -9,6 +9,7 @@ settings:
   program: { default: etcd }
   serializable: [false, true]
   pre-vote: [true, false]
+  election-ms: { default: 1000 }         # at least 500, which is five heartbeats
   strict-reconfig-check: [false, true]   # true: etcd changes its members only after 5 s without any trouble
   snapshot-count: [100, 100000]
   initial-corrupt-check: [false, true]   # true: a member that starts compares the hash of its keys with those of its peers
@@ -21,6 +22,7 @@ environment:
   ETCD_DATA_DIR: "{data}/etcd"
   ETCD_LOGGER: zap
   ETCD_PRE_VOTE: "{pre-vote}"
+  ETCD_ELECTION_TIMEOUT: "{election-ms}"
   ETCD_STRICT_RECONFIG_CHECK: "{strict-reconfig-check}"
   ETCD_SNAPSHOT_COUNT: "{snapshot-count}"
   ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK: "{initial-corrupt-check}"

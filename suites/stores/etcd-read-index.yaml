@@ -2,7 +2,7 @@
 # A follower repeats its ReadIndex request under the same id, so old heartbeat replies confirm a new read at a deposed leader.
 version: 1
 name: etcd-read-index
-system: { use: etcd, election-timeout: 500ms, pre-vote: true, nodes: 3 }
+system: { use: etcd-gateway, nodes: 3, rules: { election-ms: 500 } }
 within: 15s
 steps:
   - let: { L: leader(), "F, G": others(L) }
