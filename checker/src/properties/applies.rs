@@ -5,13 +5,13 @@ use super::{find, registry};
 /// The suites to which a check is added, provided that their runs have what it needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Applies {
-    /// Its workload, or the calls of a scenario's steps, are enough.
+    /// The check is added to each suite whose workload or steps make the calls that it judges.
     Usually,
-    /// It compares one read with another, so a store with `consistency: read-after-write` may violate it.
+    /// The check compares one read with another, so it is left out for a store with `consistency: read-after-write`.
     BeyondReadAfterWrite,
-    /// It judges functions that no step calls, or that a step calls only beside their workload.
+    /// The check is added only with its workload, because steps alone do not make the calls that it judges.
     WithItsWorkload,
-    /// It fails before any harm is done, so it would change the verdicts of suites that expect one certain violation.
+    /// The check is never added. It fails before any harm is done, which would upset suites that expect one certain violation.
     OnlyIfNamed,
 }
 

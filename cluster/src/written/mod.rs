@@ -34,7 +34,7 @@ pub(crate) enum Reach {
 
 /// How many files are followed. A node with more has shown its habits by then.
 const FILES_MAX: usize = 4096;
-/// How much of a file that may be mapped is compared. A log or a database changes near its start at first.
+/// How much of a file that may be mapped is compared. A later part is left out to bound the cost.
 const COMPARED_BYTES_MAX: u64 = 16 << 20;
 
 type Rule = fn(FileUse, NodeUse) -> bool;

@@ -35,7 +35,7 @@ pub enum Limitation {
     UnknownReach,
     /// A process could not be traced, so its death would not be recorded.
     UntracedProcess,
-    /// This many bytes of the logs came too fast to be compared with the patterns.
+    /// The nodes logged too fast, so `bytes` bytes of their logs were not compared with the patterns.
     SkippedLogs { bytes: u64 },
     /// A fault has had breakpoints for stalls in a file that names only its exported functions.
     StallsInStrippedFile,
