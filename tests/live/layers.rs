@@ -17,7 +17,8 @@ use crate::library::AfterWarmUp;
 use crate::support::{self, Done, finish, in_namespaces, lacks_fuse};
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_raftcheck");
-const PUT: &str = "put: { at: n1, key: k, value: 1, expect: ok }";
+/// It expects nothing, because n1 need not be the leader of two nodes.
+const PUT: &str = "put: { at: n1, key: k, value: 1 }";
 const NOBODY: u32 = 65534;
 /// Prints whether the socket `server.sock` of the project takes a connection.
 const CONNECT: &str = "/usr/bin/python3 -S -c 'import socket as s, sys; print(s.socket(s.AF_UNIX).connect_ex(sys.argv[1]) == 0)' $FOLDER/server.sock";
