@@ -238,6 +238,11 @@ fn carried_suite(suite: BuiltinSuite) -> Item {
     Item { name: suite.name().to_owned(), summary: suite.summary(), page: suite.text.to_owned() }
 }
 
+fn rules_of_raft() -> Item {
+    let summary = "Puts each safety rule of Raft to the test with a directed scenario".to_owned();
+    Item { name: rules::NAME.to_owned(), summary, page: rules::TEXT.to_owned() }
+}
+
 /// A list item whose page consists of its one-sentence summary.
 fn sentence(name: &str, summary: &str) -> Item {
     let page = fit(&format!("{name}\n  {summary}\n"));
@@ -246,7 +251,7 @@ fn sentence(name: &str, summary: &str) -> Item {
 
 fn items(topic: Topic, vocabulary: &Vocabulary) -> Result<Vec<Item>, Failure> {
     Ok(match topic {
-        Topic::Suites => builtin_suites::all().map(carried_suite).collect(),
+        Topic::Suites => builtin_suites::all().map(carried_suite).chain([rules_of_raft()]).collect(),
         Topic::Stores => vocabulary.systems.iter().map(system).collect(),
         Topic::StoreKeys => store_keys(),
         // Only a program has them.

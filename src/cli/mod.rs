@@ -344,9 +344,14 @@ impl Output {
     }
 
     /// Writes the JUnit report, if one was asked for.
-    fn write_junit(&self, all: &[Judged], not_run: &[NotRun]) -> Result<(), Failure> {
+    fn write_junit(
+        &self,
+        all: &[Judged],
+        not_run: &[NotRun],
+        gaps: &[report::gate::Gap],
+    ) -> Result<(), Failure> {
         let Some(path) = &self.junit else { return Ok(()) };
-        report::write_junit(path, all, not_run)
+        report::write_junit(path, all, not_run, gaps)
             .map_err(|error| Failure::harness(format!("the JUnit report could not be written: {error}")))
     }
 }

@@ -40,7 +40,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let results = Results::below(&args.dir)?;
     results.warn();
     let part_note = results.part_note();
-    let Results { hunts, runs: mut stored, left_out, record, mut answers, kept_suites, .. } = results;
+    let Results { hunts, runs: mut stored, left_out, record, mut answers, kept_suites, gate, .. } = results;
     if args.all {
         stored.append(&mut answers);
     }
@@ -83,6 +83,9 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     if !kept_suites.is_empty() {
         document.output(&kept_suites.text("ran"));
+    }
+    if !gate.is_empty() {
+        document.output(&(gate.counts() + &gate.gaps()));
     }
     if !known.is_empty() {
         document.paragraph("Known findings:");

@@ -12,7 +12,7 @@ const CRATES: [&str; 9] =
     ["units", "vocabulary", "checker", "workloads", "stores", "cluster", "nemesis", "raftkv", "designs"];
 
 /// The crates of `harness/`. Each uses only those before it.
-const HARNESS: [&str; 18] = [
+const HARNESS: [&str; 19] = [
     "util",
     "events",
     "script",
@@ -27,6 +27,7 @@ const HARNESS: [&str; 18] = [
     "preflight",
     "report",
     "runs",
+    "rules",
     "episodes",
     "shrink",
     "hunt",

@@ -40,6 +40,7 @@ pub mod player;
 mod replicas;
 mod rereads;
 mod settings;
+pub mod transcript;
 mod writes;
 
 use checker::history::{Op, Outcome, ProcessId};

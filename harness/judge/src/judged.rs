@@ -12,6 +12,7 @@ use util::exit::{Exit, Failure};
 
 use super::exercised::Exercised;
 use super::harm;
+use super::rule::RuleVerdict;
 
 const FILE: &str = "verdict.json";
 
@@ -65,6 +66,12 @@ pub struct Judged {
     pub steps: Vec<StepRecord>,
     /// Further remarks for the reader: a history that is cut off, a fault that had no effect.
     pub remarks: Vec<String>,
+    /// What the run shows of the rule that its scenario puts to the test.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rule: Option<RuleVerdict>,
+    /// Whether the run has not tested what it is for, and need not. A command lists that as not tested, and does not count the run.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_gap: bool,
     /// The command that runs the same plan again.
     pub reproduce: String,
 }

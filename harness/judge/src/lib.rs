@@ -54,7 +54,9 @@ pub mod proof;
 mod recovery;
 mod refusals;
 mod reported;
+mod rule;
 pub mod stack;
+mod stated;
 pub mod store_message;
 
 use std::collections::BTreeSet;
@@ -85,6 +87,7 @@ pub use promise::{read_after_write_note, weaker_promise};
 pub use recovery::{Recovery, describe_silence, is_in_doubt, is_outage_confirmed};
 pub use reported::assertions::{FailedAssertion, failed_assertions};
 pub use reported::reports;
+pub use rule::{RuleOutcome, RuleVerdict};
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
 use rundir::{EndRecord, Lack, StepFailure};
@@ -179,6 +182,7 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     let suite = &plan.suite;
     // This reads the history, so it comes before everything else that looks at calls.
     let mut checks = checks::judge(suite, dir, recorded, limits);
+    stated::add(suite, &recorded.steps, &mut checks);
     recorded.leaks = leaks::check(suite, recorded);
     let mut remarks = recorded.reading_remarks.clone();
     remarks.extend(remark_on_empty_plan(plan));
@@ -303,10 +307,23 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         missed,
         steps: recorded.steps.clone(),
         remarks,
+        rule: None,
+        is_gap: false,
         reproduce: if plan.has_command() { plan.reproduce() } else { rundir::layout::reproduce(dir.path()) },
     };
     judged.exercised.omissions.extend(unchecked::of_verdicts(&judged, &recorded));
+    rule::add(suite, &recorded, &mut judged);
+    judged.is_gap = is_gap(&plan, &judged);
     Ok(Judgement { room: limits.memory.saturating_sub(recorded.history.bytes()), judged, recorded, plan })
+}
+
+/// The scenario of a rule may be missed. Any other run that is inconclusive may hide a violation.
+fn is_gap(plan: &Plan, judged: &Judged) -> bool {
+    match judged.exit {
+        Exit::Inconclusive => judged.rule.is_some(),
+        Exit::Vacuous | Exit::Unavailable => judged.rule.is_some() || plan.demands.is_optional,
+        _ => false,
+    }
 }
 
 /// What qualifies a pass. It belongs in the headline, because a list of runs shows nothing else.

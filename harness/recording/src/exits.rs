@@ -30,6 +30,8 @@ const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 pub(super) enum ExpectedExit {
     /// As long as it has not answered: the step with this ticket started it, and it may refuse.
     Started(u64),
+    /// As long as it has not answered, after a step that did not wait for that.
+    BeforeAnswer,
     /// At any time.
     Always,
     /// At any time, because a step has removed it from the cluster.
@@ -39,7 +41,7 @@ pub(super) enum ExpectedExit {
 impl From<ExpectedExit> for AllowedExit {
     fn from(expected: ExpectedExit) -> Self {
         match expected {
-            ExpectedExit::Started(_) => Self::AtStart,
+            ExpectedExit::Started(_) | ExpectedExit::BeforeAnswer => Self::AtStart,
             ExpectedExit::Always => Self::Always,
             ExpectedExit::Removed => Self::AfterRemoval,
         }
@@ -116,9 +118,11 @@ impl Exits {
         if exited.was_killed_after_sigterm {
             self.first_kill_after_sigterm.get_or_insert(now);
         }
+        let applies =
+            |when: &ExpectedExit| *when != ExpectedExit::BeforeAnswer || exited.answered == Answered::Never;
         let facts = ExitFacts {
             asked: exited.asked,
-            allowed: self.expected.get(&node).copied().map(AllowedExit::from),
+            allowed: self.expected.get(&node).copied().filter(applies).map(AllowedExit::from),
             had_disk_error: exited.disk_errors > 0,
             was_limited: exited.limits.may_crash_node(),
             was_damaged: self.cluster.is_damaged(node),

@@ -16,6 +16,7 @@ use events::moment::Moment;
 use nemesis::fault::Spare;
 use rundir::layout::RunDir;
 use rundir::{Nanos, RunEvent};
+use script::model::StartExpect;
 use stores::client::{Client, Completion};
 use stores::order::{MemberChange, Order};
 use stores::system::{AfterRemoval, Direct, NodeId, ReadMode, WriteMode};
@@ -239,6 +240,9 @@ fn excused(ticket: u64, action: &Action, cluster: &Cluster) -> (ExpectedExit, Ve
         Action::Fault { used, .. } if starts_twin(used) => (ExpectedExit::Always, cluster.spares()),
         Action::Order { orders } if cluster.system().after_removal() == AfterRemoval::Ends => {
             (ExpectedExit::Removed, orders.iter().filter_map(|(_, order)| removed(order)).collect())
+        }
+        Action::Start { nodes, expect: StartExpect::Running, .. } => {
+            (ExpectedExit::BeforeAnswer, nodes.clone())
         }
         Action::Start { nodes, .. } => (ExpectedExit::Started(ticket), nodes.clone()),
         // A node may notice damaged or lost data late.

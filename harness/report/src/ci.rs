@@ -4,7 +4,7 @@
 //! Reference: "Workflow commands for GitHub Actions".
 
 use checker::verdict::{Verdict, counted};
-use judge::Judged;
+use judge::{Judged, RuleOutcome};
 use util::exit::Exit;
 use util::job_log;
 
@@ -97,6 +97,8 @@ fn proof(run: &Judged) -> String {
         .map(|check| crate::check_text_once(check, run).trim_end().to_owned())
         .chain([&run.missed, &run.unavailable, &run.harness_failure].into_iter().flatten().cloned())
         .collect();
+    let broken = run.rule.iter().filter(|rule| rule.outcome == RuleOutcome::Broken);
+    let parts = Vec::from_iter(broken.filter_map(|_| run.remarks.first().cloned()).chain(parts));
     let shown = cut::to(PROOF_CHARACTERS, &cut::lines(&parts.join("\n")));
     format!("{}{shown}\n{}", headline(run), run.reproduce)
 }

@@ -8,6 +8,7 @@ use serde_json::json;
 use util::exit::Exit;
 use util::stdout::print;
 
+use super::gate::GateReport;
 use super::kept::KeptTally;
 use super::{NotRun, Reporter};
 
@@ -26,11 +27,14 @@ impl Reporter for Document {
         print(&format!("{:#}\n", json!({ "format": 1, "runs": all })));
     }
 
-    fn concluded(&self, all: &[Judged], not_run: &[NotRun], kept: &KeptTally, exit: Exit) {
+    fn concluded(&self, all: &[Judged], not_run: &[NotRun], kept: &KeptTally, gate: &GateReport, exit: Exit) {
         let problems = Vec::from_iter(not_run.iter().map(|skipped| &skipped.why));
         let mut document = json!({ "format": 1, "exit": exit, "problems": problems, "runs": all });
         if !kept.is_empty() {
             document["kept_suites"] = json!(kept);
+        }
+        if !gate.is_empty() {
+            document["gate"] = json!(gate);
         }
         print(&format!("{document:#}\n"));
     }
@@ -47,6 +51,12 @@ impl Reporter for Lines {
     }
 
     fn finished(&self, _: &[Judged]) {}
+
+    fn concluded(&self, _: &[Judged], _: &[NotRun], _: &KeptTally, gate: &GateReport, _: Exit) {
+        if !gate.is_empty() {
+            line(&json!({ "event": "gate", "gate": gate }));
+        }
+    }
 }
 
 #[derive(Serialize)]

@@ -15,9 +15,13 @@ use util::exit::Exit;
 use util::files;
 
 use super::cut;
+use super::gate::Gap;
 
 /// CI servers refuse or hide large reports. The page of the run has the whole proof.
 const PROOF_CHARACTERS: usize = 20_000;
+
+/// The test suite that has a skipped case for each gap of a gate.
+const NOT_TESTED: &str = "not tested";
 
 /// A run that left nothing to judge.
 #[derive(Clone, Debug)]
@@ -28,8 +32,8 @@ pub struct NotRun {
     pub why: String,
 }
 
-pub fn write(path: &Path, all: &[Judged], not_run: &[NotRun]) -> io::Result<()> {
-    files::replace(path, text(all, not_run)?.as_bytes())
+pub fn write(path: &Path, all: &[Judged], not_run: &[NotRun], gaps: &[Gap]) -> io::Result<()> {
+    files::replace(path, text(all, not_run, gaps)?.as_bytes())
 }
 
 /// A finding of a hunt.
@@ -70,7 +74,7 @@ pub fn write_hunt(
     files::replace(path, report.to_string().map_err(io::Error::other)?.as_bytes())
 }
 
-fn text(all: &[Judged], not_run: &[NotRun]) -> io::Result<String> {
+fn text(all: &[Judged], not_run: &[NotRun], gaps: &[Gap]) -> io::Result<String> {
     let mut suites: BTreeMap<&str, TestSuite> = BTreeMap::new();
     let cases = all.iter().map(|judged| (judged.suite.as_str(), judged_case(judged)));
     let missing = not_run.iter().map(|skipped| (skipped.suite.as_str(), missing_case(skipped)));
@@ -80,6 +84,11 @@ fn text(all: &[Judged], not_run: &[NotRun]) -> io::Result<String> {
         case.name = if before == 0 { name.into() } else { format!("{name} #{}", before + 1).into() };
         case.set_classname(name);
         suite.add_test_case(case);
+    }
+    for Gap { what, why } in gaps {
+        let mut case = TestCase::new(what.as_str(), status_of(Exit::Unavailable, why));
+        case.set_classname(NOT_TESTED);
+        suites.entry(NOT_TESTED).or_insert_with(|| TestSuite::new(NOT_TESTED)).add_test_case(case);
     }
     let mut report = Report::new("raftcheck");
     report.add_test_suites(suites.into_values());

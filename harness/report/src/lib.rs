@@ -4,6 +4,7 @@ pub mod ci;
 pub mod cut;
 pub mod document;
 pub mod explain;
+pub mod gate;
 pub mod html;
 mod human;
 mod json;
@@ -14,8 +15,9 @@ pub mod terminal;
 pub mod timeline;
 
 use checker::verdict::{Verdict, render_in_seconds};
+use gate::GateReport;
 use judge::proof::client_name;
-use judge::{Check, Judged};
+use judge::{Check, Judged, RuleVerdict};
 pub use junit::{FindingCase, NotRun, write as write_junit, write_hunt as write_junit_of_hunt};
 use kept::KeptTally;
 use rundir::RunEvent;
@@ -42,11 +44,21 @@ pub trait Reporter: Sync {
     /// A run was judged.
     fn judged(&self, judged: &Judged);
 
+    /// The scenario of a rule does not run.
+    fn left_out(&self, _rule: &RuleVerdict) {}
+
     /// All runs were judged.
     fn finished(&self, all: &[Judged]);
 
     /// Like [`Self::finished`], for a command whose exit code is a verdict on all its runs, also on those that could not start.
-    fn concluded(&self, all: &[Judged], _not_run: &[NotRun], _kept: &KeptTally, _exit: Exit) {
+    fn concluded(
+        &self,
+        all: &[Judged],
+        _not_run: &[NotRun],
+        _kept: &KeptTally,
+        _gate: &GateReport,
+        _exit: Exit,
+    ) {
         self.finished(all);
     }
 }

@@ -102,6 +102,9 @@ pub struct Demands {
     /// `hunt` has added the audit. If that has nothing to judge, the other checks still give a verdict, as in a kept suite.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub may_lack_audit: bool,
+    /// The gate has added the run by itself. If it is vacuous, the gate says so and can still pass.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_optional: bool,
     /// The run answers a question of `ask`. Any outcome is an answer, so it fails no summary of its folder.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_question: bool,

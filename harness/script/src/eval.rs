@@ -186,10 +186,18 @@ impl EvalContext<'_> {
         Some(ExprValue::Role(role, view.term.map(i128::from)))
     }
 
-    /// All nodes that play this role, by their own word. Not known while a running one has not been asked.
     fn playing(&self, wanted: RoleValue) -> Option<Vec<(Option<i128>, NodeId)>> {
+        self.playing_among(&self.scene.nodes.keys().copied().collect(), wanted)
+    }
+
+    /// Those of these nodes that play this role, by their own word. Not known while a running one has not been asked.
+    fn playing_among(
+        &self,
+        nodes: &BTreeSet<NodeId>,
+        wanted: RoleValue,
+    ) -> Option<Vec<(Option<i128>, NodeId)>> {
         let mut playing = Vec::new();
-        for (node, seen) in &self.scene.nodes {
+        for (node, seen) in self.scene.nodes.iter().filter(|(node, _)| nodes.contains(node)) {
             match self.role_of(*node) {
                 Some(ExprValue::Role(role, term)) if role == wanted => playing.push((term, *node)),
                 Some(_) => {}
@@ -220,9 +228,9 @@ impl EvalContext<'_> {
             Function::LastLog => position(view()?),
             Function::Log => log(view()?),
             Function::VotedFor => voted_for(view()?),
-            Function::Leader => {
-                let claims = self.playing(RoleValue::Leader)?.into_iter().map(|(term, node)| (node, term));
-                stores::view::leader_among(claims).map(ExprValue::Node)
+            Function::Leader => highest(self.playing(RoleValue::Leader)?),
+            Function::LeaderOf => {
+                highest(self.playing_among(&self.nodes(args.first()?)?, RoleValue::Leader)?)
             }
             Function::Leaders => Some(only_nodes(self.playing(RoleValue::Leader)?)),
             Function::Followers => Some(only_nodes(self.playing(RoleValue::Follower)?)),
@@ -270,6 +278,7 @@ impl EvalContext<'_> {
             Function::Exited => state(ProcessState::Down),
             Function::RefusedStart => Some(ExprValue::Truth(self.process(node(0)?)?.0.refused)),
             Function::Converged => self.converged().map(ExprValue::Truth),
+            Function::Unique => number(Some(self.scene.calls + 1)),
             Function::Elapsed => {
                 let label = self.scene.labels.get(word(args.first()?)?)?;
                 Some(ExprValue::Duration(self.now.saturating_sub(*label)))
@@ -427,6 +436,11 @@ fn word(expr: &Expr) -> Option<&str> {
         ExprKind::Name(name) | ExprKind::Quoted(name) => Some(name),
         _ => None,
     }
+}
+
+/// The leader of the highest term.
+fn highest(leaders: Vec<(Option<i128>, NodeId)>) -> Option<ExprValue> {
+    stores::view::leader_among(leaders.into_iter().map(|(term, node)| (node, term))).map(ExprValue::Node)
 }
 
 fn only_nodes(playing: Vec<(Option<i128>, NodeId)>) -> ExprValue {
@@ -600,6 +614,7 @@ mod tests {
             "term(n1) < 18446744073709551615 and 9223372036854775807 + 1 = 9223372036854775808",
             "leader() = n1 and leaders() = {n1} and others(L) = {n2, n3}",
             "primaries() = {n1} and first(peers(L)) = n2 and majority(n3) = {n1, n3} and half(n3) = {n3}",
+            "leader_of({n1, n3}) = n1",
             "crashed() = {n3} and crashed() != {} and ready(n1) and not ready(n3)",
             "role(n3) = down and exited(n3) and not running(n3)",
             "acked(r) and reply(r) = 7 and reply(r) > 6 and reply(r) >= reply(r) and not reply(r) > reply(r) and pending(w) and not acked(w)",
@@ -629,6 +644,8 @@ mod tests {
         {
             assert_eq!(holds(text, 8), if text.contains("no_leader") { Some(false) } else { None }, "{text}");
         }
+        assert_eq!(holds("leader_of({n1, n3}) = n1", 8), Some(true), "it does not wait for other nodes");
+        assert_eq!(holds("leader_of({n2, n3}) != none", 0), None);
         assert_eq!(holds("term(n3) = 0", 0), None);
         assert_eq!(holds("role(n2) = leader or acked(r)", 8), Some(true), "one side decides");
         assert_eq!(holds("role(n2) = follower and acked(w)", 8), Some(false), "one side decides");

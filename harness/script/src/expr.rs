@@ -245,6 +245,7 @@ functions! {
     Snapshot = "snapshot"(Node) -> Number, "The last index of its newest snapshot, 0 without one.";
     Boots = "boots"(Node) -> Number, "How often it was started on its data.";
     Leader = "leader"() -> Node, "The node that says that it leads the highest term.";
+    LeaderOf = "leader_of"(Nodes) -> Node, "The same, among the named nodes.";
     Leaders = "leaders"() -> Nodes, "All nodes that say that they lead.";
     Followers = "followers"() -> Nodes, "All nodes that say that they follow.";
     Nodes = "nodes"() -> Nodes, "The first members of the cluster.";
@@ -280,6 +281,7 @@ functions! {
     Reply = "reply"(Operation) -> Reply, "The answer of the operation.";
     Event = "event"(NodeOrAny, Event) -> Truth, "Whether a node has had such an event.";
     Events = "events"(NodeOrAny, Event) -> Number, "How many such events it has.";
+    Unique = "unique"() -> Number, "The number of the next operation, as a value that no other one writes.";
     Elapsed = "elapsed"(Label) -> Duration, "The time since a label.";
 }
 
@@ -297,6 +299,7 @@ impl Function {
         match self {
             Function::Role
             | Function::Leader
+            | Function::LeaderOf
             | Function::Leaders
             | Function::Followers
             | Function::NoLeader => &[ViewField::Role],
@@ -347,6 +350,7 @@ impl Function {
             | Function::Reply
             | Function::Event
             | Function::Events
+            | Function::Unique
             | Function::Elapsed => &[],
         }
     }
@@ -369,6 +373,7 @@ impl Function {
                 | Function::Reply
                 | Function::Event
                 | Function::Events
+                | Function::Unique
                 | Function::Elapsed
         )
     }

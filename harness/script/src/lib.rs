@@ -13,4 +13,5 @@ mod groups;
 pub mod model;
 pub mod operation;
 pub mod parse;
+pub mod rule;
 pub mod scene;

@@ -16,6 +16,7 @@ use stores::system::Bootstrap;
 
 use super::expr::Text;
 pub use super::operation::{OpExpect, OpFunction, Retries, ScriptCall, StepOperation, Via, WriteUse};
+use super::rule::Rule;
 
 /// A scenario.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -28,6 +29,12 @@ pub struct Script {
     pub within_ns: u64,
     /// How long an operation of a step may take until its outcome is unknown, in nanoseconds.
     pub op_timeout_ns: u64,
+    /// How many runs `run` makes at most while the scenario is missed. `None` means one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attempts: Option<u64>,
+    /// The rule that the scenario puts to the test.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rule: Option<Rule>,
 }
 
 /// The action after the last step.
@@ -111,6 +118,11 @@ pub enum Verb {
         /// Settings that are nodes which only the run knows, by name.
         bound: Vec<(String, Text)>,
     },
+    /// Changes the speed of the monotonic clocks of nodes, and with it that of their election timers.
+    Timers {
+        nodes: Nodes,
+        speed: TimerSpeed,
+    },
     /// Does something to messages that arrive.
     Messages {
         action: MessageAction,
@@ -172,6 +184,13 @@ pub enum Verb {
         otherwise: Option<Vec<ScriptStep>>,
     },
     Assert(Text),
+    /// States that the store has violated a check.
+    Violation {
+        check: String,
+        says: String,
+        /// The labels of the steps that prove it.
+        proof: Vec<String>,
+    },
     /// Does one or the other.
     If {
         condition: Text,
@@ -200,6 +219,16 @@ pub enum Verb {
         with: Vec<(String, Text)>,
         steps: Vec<ScriptStep>,
     },
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum TimerSpeed {
+    /// Each node gets this fault of its clock.
+    Slow(FaultUse),
+    /// The same, except for the nodes that lead. A slow clock would prolong their leases.
+    SlowUnlessLeading(FaultUse),
+    Normal,
 }
 
 /// A fault with its settings, in a step or in a mix of faults.
@@ -271,6 +300,8 @@ pub enum StartExpect {
     /// The started node exits by itself.
     Refused,
     Any,
+    /// The process exists. The step does not wait for an answer.
+    Running,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -514,6 +545,13 @@ impl Script {
         loses
     }
 
+    /// Whether its verdict rests on all of its steps, so that none of them may be left out.
+    pub fn is_argument(&self) -> bool {
+        let mut states_violation = false;
+        self.walk(&mut |step| states_violation |= matches!(step.verb, Verb::Violation { .. }));
+        states_violation || self.rule.is_some()
+    }
+
     /// Whether any step puts a value that expires.
     pub fn expires(&self) -> bool {
         self.calls(|operation| {
@@ -542,7 +580,11 @@ impl Script {
     pub fn faults(&self) -> Vec<&FaultUse> {
         let mut faults = Vec::new();
         self.walk(&mut |step| {
-            if let Verb::Fault { used, .. } = &step.verb {
+            if let Verb::Fault { used, .. }
+            | Verb::Timers {
+                speed: TimerSpeed::Slow(used) | TimerSpeed::SlowUnlessLeading(used), ..
+            } = &step.verb
+            {
                 faults.push(used);
             }
         });

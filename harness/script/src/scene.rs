@@ -24,6 +24,8 @@ pub struct Scene {
     pub is_leaderless: bool,
     /// Operations by name, the latest of each.
     pub operations: BTreeMap<String, OperationState>,
+    /// How many operations the steps have begun.
+    pub calls: u64,
     /// Moments by name.
     pub labels: BTreeMap<String, Nanos>,
     /// Messages that are held back by name: where, and which.

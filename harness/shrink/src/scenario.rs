@@ -5,15 +5,16 @@
 use std::collections::BTreeSet;
 
 use rundir::StepRecord;
-use script::model::{BeforeStart, Script, ScriptStep, Signal, Verb};
+use script::model::{BeforeStart, Script, ScriptStep, Signal, TimerSpeed, Verb};
 use suite::{SCRIPTED, Suite};
 use yaml::diagnostics::Diagnostics;
-use yaml::tree::{self, MapEntry, Quoting, YamlNode, YamlScalar, YamlValue};
+use yaml::tree::{self, MapEntry, YamlNode, YamlScalar, YamlValue};
+use yaml::write::{block, flow};
 
 use super::faults::Part;
 
 /// The keys beside `steps` that the writer of suites does not know.
-const KEYS: [&str; 3] = ["within", "op-timeout", "finish"];
+const KEYS: [&str; 5] = ["within", "op-timeout", "finish", "attempts", "rule"];
 /// The verbs that end the fault of an earlier step.
 const ENDINGS: [&str; 3] = ["start", "resume", "heal"];
 
@@ -162,6 +163,7 @@ fn is_fault(verb: &Verb) -> bool {
         Verb::Signal { signal, .. } => *signal != Signal::Resume,
         Verb::Start { first, .. } => *first == BeforeStart::Kill,
         Verb::PowerLoss { .. } | Verb::Failpoint { .. } | Verb::Fault { .. } | Verb::Edit { .. } => true,
+        Verb::Timers { speed, .. } => *speed != TimerSpeed::Normal,
         Verb::Cut(_) | Verb::Isolate(_) | Verb::Partition(_) | Verb::Messages { .. } => true,
         _ => false,
     }
@@ -214,40 +216,4 @@ fn filled(node: &YamlNode, values: &[MapEntry]) -> YamlNode {
         }
     };
     YamlNode { value, place: node.place.clone() }
-}
-
-/// An entry on a line of its own.
-fn block(entry: &MapEntry) -> String {
-    let value = match &entry.value.value {
-        YamlValue::Scalar(scalar) => word(&scalar.text, scalar.style, ""),
-        _ => flow(&entry.value),
-    };
-    format!("{}: {value}", word(&entry.key, Quoting::Plain, ""))
-}
-
-fn flow(node: &YamlNode) -> String {
-    const SPECIAL: &str = ",[]{}";
-    let entry =
-        |entry: &MapEntry| format!("{}: {}", word(&entry.key, Quoting::Plain, SPECIAL), flow(&entry.value));
-    match &node.value {
-        YamlValue::Null => "null".to_owned(),
-        YamlValue::Scalar(scalar) => word(&scalar.text, scalar.style, SPECIAL),
-        YamlValue::List(items) => format!("[{}]", items.iter().map(flow).collect::<Vec<_>>().join(", ")),
-        YamlValue::Map(entries) => {
-            format!("{{ {} }}", entries.iter().map(entry).collect::<Vec<_>>().join(", "))
-        }
-    }
-}
-
-/// A scalar, in quotes if it had them or needs them.
-fn word(text: &str, style: Quoting, special: &str) -> String {
-    let is_plain = style == Quoting::Plain
-        && text
-            .trim_start_matches('-')
-            .starts_with(|first: char| first.is_alphanumeric() || "(./_".contains(first))
-        && !text.contains(|character: char| character.is_control() || special.contains(character))
-        && !text.ends_with([':', ' '])
-        && !text.contains(": ")
-        && !text.contains(" #");
-    if is_plain { text.to_owned() } else { serde_json::Value::from(text).to_string() }
 }

@@ -323,6 +323,7 @@ fn setting<'n>(fault: &'n YamlNode, key: &str) -> Option<&'n YamlNode> {
 }
 
 const WITHOUT_CAS: &str = "kind: register, mix: { read: 5, write: 4 }";
+const WATCH_WITH_ERASE: &str = "kind: watch, mix: { change: 3, erase: 2, watch: 5 }";
 /// The workload of locks for a store without `fenced-write`.
 const PLAIN_LOCK: &str = "kind: lock, writes: plain";
 
@@ -341,6 +342,11 @@ fn calls(
     let was_register = entries.iter().any(|entry| entry.key == "kind" && is_register(&entry.value));
     let wanted = match (kind, store.facts.exercise) {
         (Some("lock"), _) if !store.facts.ops.contains(&"fenced-write") => PLAIN_LOCK.to_owned(),
+        (Some("register"), _) if store.facts.ops.contains(&"delete") => {
+            let cas = if store.facts.ops.contains(&"cas") { ", cas: 1" } else { "" };
+            format!("kind: register, mix: {{ read: 5, write: 4{cas}, delete: 1 }}")
+        }
+        (Some("watch"), _) if store.facts.ops.contains(&"erase") => WATCH_WITH_ERASE.to_owned(),
         (Some(kind), _) => format!("kind: {kind}"),
         (None, Some(exercise)) => format!("{}, rate: {}", exercise.workload(), exercise.rate()),
         (None, None) => match substitute(entries, store, vocabulary) {

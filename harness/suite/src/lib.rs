@@ -17,7 +17,6 @@ mod etcd;
 mod fit;
 mod lacks;
 mod language;
-pub mod live;
 mod model;
 mod naming;
 mod programs;
@@ -39,7 +38,7 @@ pub use audit::{AUDIT, AuditUse, WORKLOADS_WITH_PLAIN_KEYS};
 pub use bundled::built_in_systems;
 use checker::params::{Params, Setting};
 pub use claim::{Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, ProgressKind, RunSection, When};
-pub use decode::{read_lists, read_steps, speed};
+pub use decode::{BESIDE, read_lists, read_steps, speed, verb_name};
 use diagnostics::Diagnostics;
 pub use diagnostics::{Colour, Diagnostic, Located, Problems, Severity, SourceSpan, SourceText};
 pub use entries::{

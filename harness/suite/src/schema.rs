@@ -58,6 +58,8 @@ fn suite(vocabulary: &Vocabulary) -> Value {
         "procedures": procedures(),
         "within": duration("How long a wait of a step may take that says nothing else.", Some(decode::WITHIN)),
         "op-timeout": duration("How long an operation of a step may take.", Some(decode::STEP_TIMEOUT)),
+        "attempts": attempts(),
+        "rule": rule(),
         "finish": {
             "description": "The action after the last step.", "enum": ["heal", "as-is"], "default": "heal",
         },
@@ -70,6 +72,29 @@ fn suite(vocabulary: &Vocabulary) -> Value {
         "anyOf": [{ "required": ["workload", "duration"] }, { "required": ["steps"] }],
         "additionalProperties": false,
     })
+}
+
+fn attempts() -> Value {
+    let mut attempts = count(1, decode::ATTEMPTS_MAX);
+    attempts["description"] = Value::from("How many runs are made at most while the scenario is missed.");
+    attempts
+}
+
+fn rule() -> Value {
+    let key = |(name, description): (&str, &str)| (name.to_owned(), json!({ "description": description }));
+    let keys = [
+        ("says", "The rule in one sentence."),
+        ("must", "What a store must do to keep it."),
+        ("question", "The question of `raftcheck ask` that explains it."),
+        ("keys", "A violation on one of these keys shows that the rule is broken."),
+        ("checks", "A violation of one of these checks shows that the rule is broken."),
+        ("cuts-log", "Whether the rule holds only if a node was seen to remove or rewrite its log."),
+    ];
+    object(
+        "The rule that the scenario puts to the test.",
+        keys.map(key).into_iter().collect(),
+        &["says", "must"],
+    )
 }
 
 /// Steps; what stands after a verb is the reader's business.

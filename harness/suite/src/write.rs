@@ -50,7 +50,7 @@ pub fn suite(suite: &Suite, store: &str) -> String {
     .join("\n")
 }
 
-pub(crate) fn system(system: &SystemUse, store: &str) -> Vec<String> {
+pub fn system(system: &SystemUse, store: &str) -> Vec<String> {
     let mut lines = vec![format!("use: {}", word(store)), format!("nodes: {}", system.nodes)];
     lines.extend((system.spares > 0).then(|| format!("spares: {}", system.spares)));
     lines.extend((system.data == DataPlace::Memory).then(|| "data: memory".to_owned()));
@@ -170,13 +170,13 @@ fn value(param: &Param, kind: Option<SettingType>) -> String {
 }
 
 /// A text, in quotes if YAML needs them.
-pub(crate) fn word(text: &str) -> String {
+pub fn word(text: &str) -> String {
     let is_plain = text.chars().all(|c| c.is_ascii_alphanumeric() || "-_./=".contains(c))
         && !matches!(text, "" | "-" | "null");
     if is_plain { text.to_owned() } else { serde_json::Value::from(text).to_string() }
 }
 
-pub(crate) fn map(entries: impl IntoIterator<Item = String>) -> String {
+pub fn map(entries: impl IntoIterator<Item = String>) -> String {
     let entries = entries.into_iter().collect::<Vec<_>>().join(", ");
     if entries.is_empty() { "{}".to_owned() } else { format!("{{ {entries} }}") }
 }

@@ -15,3 +15,4 @@ pub mod scalars;
 pub mod template;
 pub mod tree;
 pub mod words;
+pub mod write;

@@ -169,7 +169,7 @@ fn check_runs(args: &Args, runs: &[PathBuf]) -> Result<Exit, Failure> {
         );
     }
     reporter.finished(&all);
-    Ok(exit.worst(failure::exit_of(args.output.write_junit(&all, &[]))))
+    Ok(exit.worst(failure::exit_of(args.output.write_junit(&all, &[], &[]))))
 }
 
 /// Judges one run, shows it, and adds it to `all`.

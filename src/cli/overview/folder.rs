@@ -10,6 +10,7 @@ use hunt::lifecycle::Source;
 use hunt::lifecycle::record::Record;
 use hunt::results::{self, StoredResult};
 use judge::Judged;
+use report::gate::GateReport;
 use report::html::{self, overview};
 use report::kept::KeptTally;
 use report::terminal;
@@ -24,6 +25,7 @@ use runs::part::Part;
 use runs::part::merge::{self, PartResult, Problem};
 
 use super::replaced::{self, Environment, Request};
+use crate::cli::run::gaps;
 use crate::cli::run::gate::{TALLY_FILE, read_tally};
 use crate::cli::run::part_file::RunPart;
 
@@ -37,6 +39,8 @@ pub(in crate::cli) struct Results {
     pub(in crate::cli) answers: Vec<StoredRun>,
     /// The kept suites that the last `run` and its parts have run or left out.
     pub(in crate::cli) kept_suites: KeptTally,
+    /// What they have not tested.
+    pub(in crate::cli) gate: GateReport,
     /// The results of `run --part`.
     run_parts: Vec<RunPart>,
     /// A sentence for each result that cannot be read. It does not hide the others.
@@ -81,7 +85,10 @@ impl Results {
                 folder.display()
             )));
         }
-        results.run_parts.iter().for_each(|part| results.kept_suites.add(&part.kept_suites));
+        for part in &results.run_parts {
+            results.kept_suites.add(&part.kept_suites);
+            results.gate.add(&part.gate);
+        }
         let is_one_part = results.run_parts.len() == 1;
         for problem in results.problems_of_parts() {
             // The folder of one job is not expected to hold the other parts.
@@ -96,6 +103,10 @@ impl Results {
         let earlier = replaced::of(&results.runs);
         results.runs.iter_mut().zip(earlier).for_each(|(run, is_earlier)| run.is_earlier = is_earlier);
         results.close_runs_of_findings();
+        // Gaps alone are no pass, so they then keep their verdicts.
+        if results.runs.iter().any(|run| !run.judged.is_gap && !run.is_earlier) {
+            results.runs.retain(|run| !run.judged.is_gap);
+        }
         Ok(results)
     }
 
@@ -166,6 +177,9 @@ impl Results {
                 StoredResult::read(path).map(|hunt| self.hunts.push(hunt))
             } else if RunPart::has_name(path) {
                 RunPart::read(path).map(|part| self.run_parts.push(part)).map_err(|failure| failure.message)
+            } else if path.ends_with(gaps::FILE) {
+                self.gate.add(&gaps::read(path));
+                Ok(())
             } else if path.ends_with(TALLY_FILE) {
                 self.kept_suites.add(&read_tally(path));
                 Ok(())

@@ -8,12 +8,18 @@ use util::exit::Failure;
 use super::Job;
 use super::sources::LoadedSuite;
 
-/// The chosen cells, with the controls that they are compared with; all if none is named.
-pub(super) fn choose(loaded: Vec<LoadedSuite>, names: &[String]) -> Result<Vec<LoadedSuite>, Failure> {
+/// The chosen cells, with the controls that they are compared with; all if none is named. `further` has the cells that
+/// are not among the suites.
+pub(super) fn choose(
+    loaded: Vec<LoadedSuite>,
+    names: &[String],
+    further: Vec<&str>,
+) -> Result<Vec<LoadedSuite>, Failure> {
     if names.is_empty() {
         return Ok(loaded);
     }
-    let cells: BTreeSet<&str> = loaded.iter().filter_map(|loaded| loaded.suite.cell.as_deref()).collect();
+    let cells: BTreeSet<&str> =
+        loaded.iter().filter_map(|loaded| loaded.suite.cell.as_deref()).chain(further).collect();
     if let Some(unknown) = names.iter().find(|name| !cells.contains(name.as_str())) {
         let near = cells.iter().max_by(|one, other| {
             strsim::jaro_winkler(one, unknown).total_cmp(&strsim::jaro_winkler(other, unknown))

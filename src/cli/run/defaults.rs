@@ -6,18 +6,21 @@ use report::terminal::note;
 use suite::Replaced;
 use util::exit::Failure;
 
-use super::Args;
+use super::{Args, rules};
 use crate::cli::{builtin_suites, default_store, stores};
 
-/// The suites of `raftcheck run` without arguments.
-const GATE: [&str; 3] = ["partition", "kill", "pause"];
+/// The suites of `raftcheck run` without arguments. The rules come before them, and the optional suites after them.
+pub(super) const GATE: [&str; 3] = ["partition", "kill", "pause"];
 
 pub(super) fn apply(mut args: Args) -> Result<Args, Failure> {
     if args.paths.is_empty() {
         let store = args.store.take().map_or_else(|| default_store::required("run --store"), Ok)?;
         args.paths = gate(&args, &store)?;
         args.store = Some(store);
-    } else if args.store.is_none() && args.paths.iter().all(|path| builtin_suites::is_meant(path)) {
+        args.is_gate = true;
+    } else if args.store.is_none()
+        && args.paths.iter().all(|path| builtin_suites::is_meant(path) || rules::is_meant(path))
+    {
         let names = Vec::from_iter(args.paths.iter().map(|path| path.display().to_string()));
         args.store = default_store::instead_of_bundled(&format!("run {} --store", names.join(" ")))?;
     }

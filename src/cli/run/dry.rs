@@ -59,7 +59,7 @@ pub(super) fn main(
     let mut text = String::new();
     let mut runs = Vec::new();
     let mut count = 0;
-    for job in super::jobs(&suites, first_seed, &Share::of(args, loaded)) {
+    for job in super::jobs::of(&suites, first_seed, &Share::of(args, loaded)) {
         count += 1;
         let plan =
             job.run(args).plan().map_err(|error| Failure::usage(format!("{}: {error}", job.loaded.file)))?;

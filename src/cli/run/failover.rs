@@ -1,14 +1,15 @@
 //! With `--store`: measures how long the store needs to replace its leader, and fits built-in suites and portable scenarios to that.
 //!
-//! Invariant: a violation in the measurement is not lost. It fails the command unless it needs a fault that the suite does not have.
+//! Invariant: a violation in a measurement fails the command, as that of any run does. So a command without partitions is measured
+//! with its own faults.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use events::{EventKind, EventKinds};
-use report::terminal;
+use report::{Reporter, terminal};
 use units::duration_text;
 
-use super::sources::LoadedSuite;
+use super::sources::{GatePart, LoadedSuite};
 use super::{Args, Job};
 use crate::cli::builtin_suites;
 use crate::interrupt::runner;
@@ -17,7 +18,7 @@ use crate::plan::Demands;
 use crate::runs::failover::{self, Cache, NoFailover};
 use crate::runs::{After, RunRequest};
 use crate::suite::scenario::{self, ScenarioSource};
-use crate::suite::{FaultUse, Language, Replaced, Suite};
+use crate::suite::{FaultPlan, FaultUse, Language, Replaced, Suite};
 
 /// Whether this suite is fitted to its store, and must see a new leader to pass.
 pub(super) fn applies(args: &Args, loaded: &LoadedSuite) -> bool {
@@ -47,6 +48,7 @@ pub(super) fn fit_to_stated(args: &Args, loaded: &mut [LoadedSuite]) {
         if let Some(failover_ns) = stated_failover_ns(&entry.suite) {
             fit(args, entry, failover_ns);
         } else if entry.suite.faults.is_some()
+            && entry.part == GatePart::Named
             && entry.suite.system.nodes > 1
             && is_unmeasurable(&entry.suite)
         {
@@ -68,34 +70,121 @@ fn stated_failover_ns(suite: &Suite) -> Option<u64> {
     suite.system.facts().failover_ns
 }
 
-/// Fits the other suites, each with its store's version, to a measured failover. Returns the measuring runs that were violated.
-pub(super) fn fit_to_measured(args: &Args, ready: &mut [(LoadedSuite, String)], seed: u64) -> Vec<Judged> {
-    // By the size of the cluster, and the fault that is measured if the isolation gives no time.
-    let mut known: BTreeMap<(u16, Option<String>), Option<u64>> = BTreeMap::new();
-    let mut violated = Vec::new();
-    for (entry, version) in ready.iter_mut().filter(|(entry, _)| stated_failover_ns(&entry.suite).is_none()) {
-        if crate::interrupt::interrupted() {
-            break;
-        }
-        let is_scenario = is_measurable_scenario(args, entry);
-        if !is_scenario && !applies(args, entry) {
-            continue;
-        }
-        let nodes = entry.suite.system.nodes;
-        let is_first = known.keys().all(|(size, _)| *size != nodes);
-        let key = (nodes, fallback(&entry.suite).map(|used| used.fault.clone()));
-        let failover = *known.entry(key).or_insert_with(|| {
-            measure(args, &Job { loaded: entry, version, seed }, is_first, &mut violated)
-                .inspect_err(|why| terminal::note(&format!("note: the faults keep their lengths: {why}")))
-                .ok()
-        });
-        match failover {
-            Some(failover_ns) if is_scenario => fit_scenario(args, entry, failover_ns),
-            Some(failover_ns) => fit(args, entry, failover_ns),
-            None => {}
+/// The measuring runs of one command.
+pub(super) struct Measurements<'a> {
+    pub(super) args: &'a Args,
+    pub(super) seed: u64,
+    /// The runs that fail the command. They have been reported.
+    pub(super) failed: Vec<Judged>,
+    reporter: &'a dyn Reporter,
+    /// Whether any suite of the command cuts links.
+    has_partitions: bool,
+    /// The times by the size of the cluster, and by the suite's own fault. `Err` says why there is none.
+    known: BTreeMap<(u16, Option<String>), Result<u64, String>>,
+}
+
+impl<'a> Measurements<'a> {
+    /// `all` has the suites of all parts of the command.
+    pub(super) fn new(args: &'a Args, all: &[LoadedSuite], seed: u64, reporter: &'a dyn Reporter) -> Self {
+        let cuts_links = |loaded: &LoadedSuite| {
+            let mut faults = loaded.suite.faults.iter().flat_map(FaultPlan::uses);
+            loaded.part == GatePart::Rule || faults.any(|used| used.fault == failover::ISOLATION)
+        };
+        let has_partitions = all.iter().any(cuts_links);
+        Self { args, seed, failed: Vec::new(), reporter, has_partitions, known: BTreeMap::new() }
+    }
+
+    /// Fits the suites, each with its store's version, whose store does not state its failover.
+    pub(super) fn fit(&mut self, ready: &mut [(LoadedSuite, String)]) {
+        let mut noted = BTreeSet::new();
+        for (entry, version) in
+            ready.iter_mut().filter(|(entry, _)| stated_failover_ns(&entry.suite).is_none())
+        {
+            let is_scenario = is_measurable_scenario(self.args, entry);
+            if crate::interrupt::interrupted() || !(is_scenario || applies(self.args, entry)) {
+                continue;
+            }
+            match self.failover(entry, version) {
+                Ok(failover_ns) if is_scenario => fit_scenario(self.args, entry, failover_ns),
+                Ok(failover_ns) => fit(self.args, entry, failover_ns),
+                Err(why) if noted.insert(why.clone()) => {
+                    terminal::note(&format!("note: the faults keep their lengths: {why}"))
+                }
+                Err(_) => {}
+            }
         }
     }
-    violated
+
+    /// The failover time of the cluster of this suite.
+    pub(super) fn failover(&mut self, loaded: &LoadedSuite, version: &str) -> Result<u64, String> {
+        let nodes = loaded.suite.system.nodes;
+        let key = (nodes, fallback(&loaded.suite).map(|used| used.fault.clone()));
+        if let Some(known) = self.known.get(&key) {
+            return known.clone();
+        }
+        let is_first = self.known.is_empty();
+        let measured = self.measure(&Job { loaded, version, seed: self.seed }, is_first);
+        self.known.insert(key, measured.clone());
+        measured
+    }
+
+    pub(super) fn add_failed(&mut self, run: Judged) {
+        self.reporter.judged(&run);
+        self.failed.push(run);
+    }
+
+    /// `Err` is the note for the user if there is no time. Only the first measurement says that a time is reused.
+    fn measure(&mut self, job: &Job<'_>, is_first: bool) -> Result<u64, String> {
+        let args = self.args;
+        let suite = Suite { name: failover::SUITE_NAME.to_owned(), ..job.loaded.suite.clone() };
+        let run = RunRequest {
+            suite: &suite,
+            demands: Demands::verdict(),
+            after: After::Stop,
+            guests: None,
+            ..job.run(args)
+        };
+        let (fault, fallback) = match fallback(&suite).cloned() {
+            Some(own) if !self.has_partitions => (own, None),
+            own => (failover::sample::isolation(), own),
+        };
+        let request = failover::Request {
+            fault,
+            fallback,
+            jobs: args.jobs.unwrap_or(1) as usize,
+            ..failover::Request::new(runner(), run, &args.out)
+        };
+        let store = &suite.system.system;
+        let waiting = terminal::busy(&format!("measuring how long {store} needs to replace its leader"));
+        let found =
+            request.find(Cache { out: &args.out, may_reuse: true }).map_err(|failure| failure.to_string())?;
+        drop(waiting);
+        if let Some(file) = found.reused_from.filter(|_| is_first) {
+            terminal::note(&format!("note: {}", failover::reuse_sentence(&file, Language::En)));
+        }
+        let mut why = match found.kept.as_ref().map(|run| (run.failover_ns, &run.judged)) {
+            _ if crate::interrupt::interrupted() => "the measurement was interrupted".to_owned(),
+            Some((Err(NoFailover::NoLeader), _)) => "no node said that it leads".to_owned(),
+            Some((Err(NoFailover::NoRun), judged)) => {
+                let cause = judged.harness_failure.as_ref().unwrap_or(&judged.headline);
+                format!("the failover time could not be measured: {}", cause.trim_end())
+            }
+            _ => format!("no other node took over within {} (`recovery`)", duration_text(request.timeout_ns)),
+        };
+        match found.kept {
+            Some(run) if run.is_violated() => self.add_failed(run.judged),
+            Some(run)
+                if found.failover.ns().is_none()
+                    && run.judged.unavailable.is_none()
+                    && !crate::interrupt::interrupted() =>
+            {
+                why += &format!("\n  {}", run.keep_logs());
+            }
+            Some(run) => run.discard(),
+            None => {}
+        }
+        found.failover.ns().ok_or(why)
+    }
 }
 
 /// Reads a scenario again with the measured failover, and takes over the times that depend on it.
@@ -131,7 +220,8 @@ fn fit_scenario(args: &Args, loaded: &mut LoadedSuite, failover_ns: u64) {
 fn fit(args: &Args, loaded: &mut LoadedSuite, failover_ns: u64) {
     let factor = loaded.suite.fit_to_failover(failover_ns);
     loaded.suite.duration_ns = args.duration_ns.unwrap_or(loaded.suite.duration_ns);
-    if factor > 1.0 {
+    // The suites that the gate adds would only repeat the note.
+    if factor > 1.0 && loaded.part == GatePart::Named {
         terminal::note(&format!(
             "note: a failover takes {:.1} s, so faults last {factor:.1} times as long, for {}",
             failover_ns as f64 / 1e9,
@@ -144,52 +234,4 @@ fn fit(args: &Args, loaded: &mut LoadedSuite, failover_ns: u64) {
 fn fallback(suite: &Suite) -> Option<&FaultUse> {
     let slowest = suite.faults_against_leader().min_by_key(|used| nemesis::traits::silence(&used.fault));
     slowest.filter(|used| used.fault != failover::ISOLATION)
-}
-
-/// `Err` is the note for the user if there is no time. Only the first suite of a size says that a time is reused.
-fn measure(args: &Args, job: &Job<'_>, is_first: bool, violated: &mut Vec<Judged>) -> Result<u64, String> {
-    let suite = Suite { name: failover::SUITE_NAME.to_owned(), ..job.loaded.suite.clone() };
-    let run = RunRequest {
-        suite: &suite,
-        demands: Demands::default(),
-        after: After::Stop,
-        guests: None,
-        ..job.run(args)
-    };
-    let request = failover::Request {
-        fallback: fallback(&suite).cloned(),
-        has_partitions: fallback(&suite).is_none(),
-        jobs: args.jobs as usize,
-        ..failover::Request::new(runner(), run, &args.out)
-    };
-    let store = &suite.system.system;
-    let waiting = terminal::busy(&format!("measuring how long {store} needs to replace its leader"));
-    let found =
-        request.find(Cache { out: &args.out, may_reuse: true }).map_err(|failure| failure.to_string())?;
-    drop(waiting);
-    if let Some(file) = found.reused_from.filter(|_| is_first) {
-        terminal::note(&format!("note: {}", failover::reuse_sentence(&file, Language::En)));
-    }
-    let mut why = match found.kept.as_ref().map(|run| (run.failover_ns, &run.judged)) {
-        _ if crate::interrupt::interrupted() => "the measurement was interrupted".to_owned(),
-        Some((Err(NoFailover::NoLeader), _)) => "no node said that it leads".to_owned(),
-        Some((Err(NoFailover::NoRun), judged)) => {
-            let cause = judged.harness_failure.as_ref().unwrap_or(&judged.headline);
-            format!("the failover time could not be measured: {}", cause.trim_end())
-        }
-        _ => format!("no other node took over within {} (`recovery`)", duration_text(request.timeout_ns)),
-    };
-    match found.kept {
-        Some(run) if run.is_violated() => violated.push(run.judged),
-        Some(run)
-            if found.failover.ns().is_none()
-                && run.judged.unavailable.is_none()
-                && !crate::interrupt::interrupted() =>
-        {
-            why += &format!("\n  {}", run.keep_logs());
-        }
-        Some(run) => run.discard(),
-        None => {}
-    }
-    found.failover.ns().ok_or(why)
 }

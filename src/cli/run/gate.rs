@@ -10,11 +10,10 @@ use hunt::found::{self, Wanted};
 use report::kept::KeptTally;
 use report::terminal::note;
 use util::exit::Failure;
-use util::files;
 
-use super::Args;
 use super::share::Share;
 use super::sources::LoadedSuite;
+use super::{Args, stored};
 use crate::cli::kept_suites;
 
 /// The file in the `--out` folder that has the tally of the last gate, for `summary`. A part has its own file.
@@ -111,27 +110,14 @@ pub(super) fn count(
 
 /// Replaces the tally of the last gate in the `--out` folder.
 pub(super) fn save(out: &Path, tally: &KeptTally) {
-    let file = out.join(TALLY_FILE);
-    if tally.is_empty() {
-        // Most gates have none to remove.
-        let _ = fs::remove_file(file);
-        return;
-    }
-    let mut document = serde_json::json!(tally);
-    document["format"] = TALLY_FORMAT.into();
-    let text = format!("{document:#}\n");
-    if let Err(error) = util::output_folder::create(out).and_then(|()| files::replace(&file, text.as_bytes()))
-    {
-        note(&format!("warning: `summary` will not list the kept suites: {error}"));
-    }
+    stored::save(
+        &out.join(TALLY_FILE),
+        TALLY_FORMAT,
+        Some(tally).filter(|tally| !tally.is_empty()),
+        "the kept suites",
+    );
 }
 
-/// Reads what [`save`] has written. No verdict depends on the file, so one that is damaged or of a later format counts as empty.
 pub(in crate::cli) fn read_tally(file: &Path) -> KeptTally {
-    let document: serde_json::Value =
-        serde_json::from_slice(&fs::read(file).unwrap_or_default()).unwrap_or_default();
-    if document["format"] != TALLY_FORMAT {
-        return KeptTally::default();
-    }
-    serde_json::from_value(document).unwrap_or_default()
+    stored::read(file, TALLY_FORMAT)
 }

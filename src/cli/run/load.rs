@@ -5,7 +5,7 @@
 use suite::{BoundComparison, SCRIPTED, Suite};
 use util::exit::Failure;
 
-use super::sources::LoadedSuite;
+use super::sources::{GatePart, LoadedSuite};
 use super::{Args, Job};
 
 pub(super) fn duration(text: &str) -> Result<u64, String> {
@@ -13,6 +13,16 @@ pub(super) fn duration(text: &str) -> Result<u64, String> {
         0 => Err("nothing would happen".to_owned()),
         _ => Ok(ns),
     })
+}
+
+/// The options of a command line that have these values, each after a space.
+pub(super) fn options(nodes: Option<u16>, duration_ns: Option<u64>, workload: Option<&str>) -> String {
+    let options = [
+        nodes.map(|nodes| format!(" --nodes {nodes}")),
+        duration_ns.map(|ns| format!(" --for {}", units::duration_text(ns))),
+        workload.map(|kind| format!(" --workload {kind}")),
+    ];
+    options.into_iter().flatten().collect()
 }
 
 pub(super) fn replace(args: &Args, loaded: &mut LoadedSuite) -> Result<(), Failure> {
@@ -47,7 +57,8 @@ pub(super) fn must_leave_a_fault(args: &Args, jobs: &[Job<'_>]) -> Result<(), Fa
             .plan()
             .is_ok_and(|plan| plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps())
     };
-    let all_are_idle = !jobs.is_empty() && jobs.iter().all(is_idle);
+    let mut timed = jobs.iter().filter(|job| job.loaded.part != GatePart::Rule).peekable();
+    let all_are_idle = timed.peek().is_some() && timed.all(is_idle);
     let unused = if all_are_idle { args.duration_ns } else { None };
     match unused {
         Some(ns) => Err(Failure::usage(format!(

@@ -1,13 +1,14 @@
 //! `raftcheck run --merge`: the results of the parts of one command, as one report and one exit code.
 
+use judge::RuleOutcome;
+use report::gate::GateReport;
 use report::kept::KeptTally;
 use report::{NotRun, terminal};
 use runs::part::merge;
 use util::exit::{Exit, Failure};
 
-use super::Args;
 use super::part_file::RunPart;
-use crate::cli::failure;
+use super::{Args, Outcome};
 
 /// A reporter that expects several runs prints one line for each.
 const SEVERAL: usize = 2;
@@ -35,16 +36,19 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if let Some(warning) = merge::warning(&parts) {
         terminal::note(&format!("warning: {warning}"));
     }
-    let mut kept = KeptTally::default();
-    parts.iter().for_each(|part| kept.add(&part.kept_suites));
-    let runs: Vec<_> = parts.into_iter().flat_map(|part| part.runs).collect();
-    let exits = runs.iter().map(|run| run.exit).chain(not_run.iter().map(|skipped| skipped.exit));
-    let exit = exits.fold(Exit::AsExpected, Exit::worst);
+    let (mut kept, mut gate) = (KeptTally::default(), GateReport::default());
+    for part in &parts {
+        kept.add(&part.kept_suites);
+        gate.add(&part.gate);
+    }
+    let judged: Vec<_> = parts.into_iter().flat_map(|part| part.runs).collect();
 
-    let reporter = args.output.reporter(runs.len().max(SEVERAL));
-    runs.iter().for_each(|run| reporter.judged(run));
+    let reporter = args.output.reporter(judged.len().max(SEVERAL));
+    judged.iter().for_each(|run| reporter.judged(run));
+    gate.rules
+        .iter()
+        .filter(|rule| matches!(rule.outcome, RuleOutcome::NotTested { .. }))
+        .for_each(|rule| reporter.left_out(rule));
     not_run.iter().for_each(|skipped| terminal::note(&format!("error: {}", skipped.why)));
-    let exit = exit.worst(failure::exit_of(args.output.write_junit(&runs, &not_run)));
-    reporter.concluded(&runs, &not_run, &kept, exit);
-    Ok(exit)
+    Ok(super::conclude(args, Outcome { judged, not_run, kept, gate }, reporter.as_ref(), None))
 }

@@ -4,38 +4,43 @@ mod cells;
 mod defaults;
 mod dry;
 mod failover;
+pub(super) mod gaps;
 pub(super) mod gate;
+mod jobs;
 mod kept;
 mod load;
 mod merge;
+mod optional;
 pub(super) mod part_file;
 mod resolved;
+mod rules;
 mod share;
 pub(super) mod sources;
+mod stored;
 
 use std::ffi::OsString;
 use std::path::PathBuf;
 
 use clap::builder::PossibleValuesParser;
 use cluster::network::NetworkKind;
+use failover::Measurements;
 use gate::is_kept;
 use hunt::found;
-use judge::{Check, Judged};
-use parking_lot::Mutex;
+use jobs::Job;
+use judge::Judged;
 use part_file::PartFile;
+use report::gate::GateReport;
 use report::kept::KeptTally;
 use report::{NotRun, Reporter};
 use report::{OutputFormat, terminal};
-use rundir::plan::{Demands, Packets};
 use runs::part::Part;
-use runs::{After, Guests, RunRequest, random_seed};
+use runs::random_seed;
 use share::Share;
 use sources::LoadedSuite;
 use suite::Replaced;
 use util::exit::{Exit, Failure};
-use util::shell;
 
-use super::up::host::Host;
+use self::rules::Rules;
 use super::up::program;
 use super::{Output, failure};
 use crate::interrupt;
@@ -44,7 +49,7 @@ use crate::interrupt::runner;
 /// The arguments of `raftcheck run`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// Suite files, directories to search for them, or built-in suites (see `raftcheck list suites`) [default: the gate, which is partition, kill and pause]
+    /// Suite files, directories to search for them, or built-in suites (see `raftcheck list suites`) [default: the gate, which is rules, partition, kill, pause, disk and each workload of the store]
     #[arg(value_name = "FILE|DIR|NAME")]
     paths: Vec<PathBuf>,
     /// The seed of the first run; random if not given
@@ -59,9 +64,9 @@ pub(super) struct Args {
     /// How many clients call at once
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=workloads::CLIENTS_MAX as u64))]
     clients: Option<u64>,
-    /// How many runs go on side by side
-    #[arg(long, default_value = "1", value_parser = clap::value_parser!(u64).range(1..=64))]
-    jobs: u64,
+    /// How many runs go on side by side [default: 1; for the gate and the rules, as many as the host has time for]
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..=64))]
+    jobs: Option<u64>,
     /// Run only this cell of the suites' matrices; may be given several times
     #[arg(long, value_name = "NAME")]
     cell: Vec<String>,
@@ -113,6 +118,9 @@ pub(super) struct Args {
     /// Run this beside the faults, in the clients' network. Its exit code is a check
     #[arg(last = true, value_name = "COMMAND")]
     command: Vec<OsString>,
+    /// Whether no suite was named.
+    #[arg(skip)]
+    is_gate: bool,
 }
 
 fn workload_names() -> PossibleValuesParser {
@@ -137,13 +145,6 @@ impl From<Net> for NetworkKind {
     }
 }
 
-/// One run to be made.
-struct Job<'a> {
-    loaded: &'a LoadedSuite,
-    version: &'a str,
-    seed: u64,
-}
-
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if !args.merge.is_empty() {
         return merge::main(args);
@@ -151,12 +152,14 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let args = &defaults::apply(with_suites_after_dashes(args.clone()))?;
     let part_file =
         args.part.filter(|_| !args.dry_run).map(|part| PartFile::begin(args, part)).transpose()?;
-    let mut loaded = wanted(args)?;
+    let mut rules = Rules::of(args)?;
+    let mut loaded = wanted(args, rules.as_mut())?;
     let (found, left_out) = gate::kept_suites(args, &loaded)?;
     loaded.splice(..0, found);
     program::must_exist(&args.command)?;
     let first = args.seed.unwrap_or_else(random_seed);
     if args.dry_run {
+        rules.iter().for_each(Rules::note_untested);
         return dry::main(args, &loaded, left_out, first);
     }
     super::can_write_runs(&args.out, loaded.iter().map(|loaded| loaded.suite.title()))?;
@@ -171,24 +174,23 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         file.set_stores(&ready);
     }
     ready.retain(|(loaded, _)| share.runs_of(loaded).next().is_some());
-    let measured = failover::fit_to_measured(args, &mut ready, first);
-    let jobs = jobs(&ready, first, &share);
-    if jobs.is_empty() && not_run.is_empty() {
+    let reporter = args.output.reporter(jobs::of(&ready, first, &share).len());
+    let mut measurements = Measurements::new(args, &loaded, first, reporter.as_ref());
+    measurements.fit(&mut ready);
+    let untested = rules.map(|rules| rules.fit(&mut ready, &mut measurements)).unwrap_or_default();
+    untested.iter().for_each(|rule| reporter.left_out(rule));
+    let jobs = jobs::of(&ready, first, &share);
+    if jobs.is_empty() && not_run.is_empty() && untested.is_empty() {
         terminal::note("note: there are more parts than runs, so this part has nothing to do");
     }
-    if measured.is_empty() {
+    if measurements.failed.is_empty() {
         load::must_leave_a_fault(args, &jobs)?;
     }
-    let reporter = args.output.reporter(jobs.len());
-    let (mut judged, failures) = carry_out(args, &jobs, reporter.as_ref(), part_file.as_ref());
-    // A violation in the measurement of the failover must not hide behind runs that pass.
-    if !judged.iter().flat_map(|run| &run.checks).any(Check::is_unexpected) {
-        measured.iter().for_each(|run| reporter.judged(run));
-        judged.extend(measured);
-    }
+    let (mut judged, failures) = jobs::carry_out(args, &jobs, reporter.as_ref(), part_file.as_ref());
+    judged.extend(measurements.failed);
     let reviews = kept::retest(args, &ready, &mut judged, reporter.as_ref());
     kept::print(&reviews, args.output.format);
-    let tally = left_out.map(|left_out| tally(args, &loaded, &judged, left_out)).unwrap_or_default();
+    let kept = left_out.map(|left_out| tally(args, &loaded, &judged, left_out)).unwrap_or_default();
     if jobs.len() > 1 {
         super::overview::announce(&args.out);
     }
@@ -196,18 +198,62 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         terminal::note(&format!("error: {}", failure.why));
     }
     not_run.extend(failures);
-    let exit = not_run.iter().fold(Exit::AsExpected, |exit, skipped| exit.worst(skipped.exit));
-    let mut exit = judged.iter().fold(exit, |exit, judged| exit.worst(judged.exit));
+    let gate = gaps::report(args, &loaded, untested, &judged);
+    if args.part.is_none() {
+        gaps::save(&args.out, &gate);
+    }
+    Ok(conclude(args, Outcome { judged, not_run, kept, gate }, reporter.as_ref(), part_file.as_ref()))
+}
+
+/// Writes the results of the command, and returns its exit code.
+fn conclude(
+    args: &Args,
+    mut outcome: Outcome,
+    reporter: &dyn Reporter,
+    part_file: Option<&PartFile>,
+) -> Exit {
+    let of_gaps = outcome
+        .judged
+        .extract_if(.., |run| run.is_gap)
+        .fold(Exit::AsExpected, |exit, run| exit.worst(run.exit));
+    // The other parts may have tested something.
+    let mut exit = if args.part.is_none() && outcome.has_tested_nothing() {
+        if of_gaps == Exit::AsExpected { Exit::Vacuous } else { of_gaps }
+    } else {
+        outcome.exit()
+    };
     // Ctrl-C is how nodes that were kept running are let go; a run that it cut short says so itself.
     if interrupt::interrupted() && !args.keep_running {
         exit = exit.worst(Exit::Interrupted);
     }
-    exit = exit.worst(failure::exit_of(args.output.write_junit(&judged, &not_run)));
-    if let Some(file) = &part_file {
-        exit = exit.worst(failure::exit_of(file.finish(&judged, &not_run, &tally, exit)));
+    let Outcome { judged, not_run, kept, gate } = &outcome;
+    exit = exit.worst(failure::exit_of(args.output.write_junit(judged, not_run, &gate.not_tested)));
+    if let Some(file) = part_file {
+        exit = exit.worst(failure::exit_of(file.finish(&outcome, exit)));
     }
-    reporter.concluded(&judged, &not_run, &tally, exit);
-    Ok(exit)
+    reporter.concluded(judged, not_run, kept, gate, exit);
+    exit
+}
+
+/// All that a command, or one part of it, has found.
+struct Outcome {
+    judged: Vec<Judged>,
+    not_run: Vec<NotRun>,
+    kept: KeptTally,
+    gate: GateReport,
+}
+
+impl Outcome {
+    fn exit(&self) -> Exit {
+        let exits =
+            self.judged.iter().map(|run| run.exit).chain(self.not_run.iter().map(|skipped| skipped.exit));
+        exits.fold(Exit::AsExpected, Exit::worst)
+    }
+
+    /// Whether there is nothing but gaps. That is no pass.
+    fn has_tested_nothing(&self) -> bool {
+        self.judged.is_empty() && self.not_run.is_empty() && !self.gate.not_tested.is_empty()
+    }
 }
 
 /// Completes the tally of the kept suites, and saves it.
@@ -237,10 +283,17 @@ fn with_suites_after_dashes(mut args: Args) -> Args {
 }
 
 /// The suites and cells that are asked for, if the other arguments fit them.
-fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Failure> {
+fn wanted(args: &Args, rules: Option<&mut Rules>) -> Result<Vec<LoadedSuite>, Failure> {
     let replaced = Replaced { workload: args.workload.as_deref(), nodes: args.nodes, ..Replaced::default() };
-    let loaded = sources::load(&sources::of(&args.paths)?, &args.set, args.store.as_deref(), replaced)?;
-    let mut loaded = cells::choose(loaded, &args.cell)?;
+    let files = Vec::from_iter(args.paths.iter().filter(|path| !rules::is_meant(path)).cloned());
+    let mut loaded = sources::load(&sources::of(&files)?, &args.set, args.store.as_deref(), replaced)?;
+    loaded.extend(optional::suites(args, &loaded)?);
+    let names = rules.as_ref().map(|_| ::rules::names()).into_iter().flatten().collect();
+    let mut loaded = cells::choose(loaded, &args.cell, names)?;
+    loaded.iter_mut().try_for_each(|loaded| load::replace(args, loaded))?;
+    if let Some(rules) = rules {
+        loaded.splice(..0, rules.suites(&args.cell)?);
+    }
     if let Some(net) = args.net {
         loaded.iter_mut().for_each(|loaded| loaded.suite.system.network = net.into());
     }
@@ -261,21 +314,12 @@ fn wanted(args: &Args) -> Result<Vec<LoadedSuite>, Failure> {
             "--keep-running leaves one cluster running: give it one suite or cell, and one run",
         ));
     }
-    loaded.iter_mut().try_for_each(|loaded| load::replace(args, loaded))?;
     failover::fit_to_stated(args, &mut loaded);
     for entry in loaded.iter_mut().filter(|entry| is_kept(args, entry)) {
         found::complete_name(&mut entry.suite, entry.file.as_ref());
         super::kept_suites::fit_to_promise(entry);
     }
     Ok(loaded)
-}
-
-/// The runs of these suites, each with its system's version.
-fn jobs<'a>(suites: &'a [(LoadedSuite, String)], first_seed: u64, share: &Share) -> Vec<Job<'a>> {
-    let of_suite = |(loaded, version): &'a (LoadedSuite, String)| {
-        share.runs_of(loaded).map(move |run| Job { loaded, version, seed: first_seed.wrapping_add(run) })
-    };
-    suites.iter().flat_map(of_suite).collect()
 }
 
 /// Leaves out the suites whose system is not on this host, and says how to get it, and those whose faults the chosen network cannot
@@ -297,100 +341,4 @@ fn probe(loaded: &[LoadedSuite]) -> (Vec<(LoadedSuite, String)>, Vec<NotRun>) {
         }
     }
     (ready, not_run)
-}
-
-/// Makes the runs, `--jobs` of them at a time. Runs that are compared with another cell come after all others.
-fn carry_out(
-    args: &Args,
-    jobs: &[Job<'_>],
-    reporter: &dyn Reporter,
-    part_file: Option<&PartFile>,
-) -> (Vec<Judged>, Vec<NotRun>) {
-    let (later, first): (Vec<usize>, Vec<usize>) =
-        (0..jobs.len()).partition(|number| jobs[*number].loaded.suite.control().is_some());
-    let mut judged = Vec::new();
-    let mut failures = Vec::new();
-    let reporting = Mutex::new(());
-    for numbers in [first, later] {
-        let work = |_, number: &usize, _: &dyn Fn(String)| {
-            let job = &jobs[*number];
-            let run = RunRequest { control: cells::control(jobs, *number, &judged), ..job.run(args) };
-            let done = match run.guests {
-                Some(guests) => {
-                    Host { out: &args.out, reporter, format: args.output.format }.with_command(run, guests)
-                }
-                None => runner().execute(&run, &args.out, reporter),
-            };
-            let done = done.map_err(|error| NotRun {
-                suite: job.loaded.suite.title(),
-                exit: Exit::Harness,
-                why: format!("{} seed {}: {error}", job.loaded.file, job.seed),
-            })?;
-            let _alone = reporting.lock();
-            reporter.judged(&done);
-            if let Some(file) = part_file {
-                file.keep_violation(&done);
-            }
-            Ok((*number, done))
-        };
-        for result in runner().in_order(args.jobs as usize, &numbers, work, |_| ()) {
-            match result {
-                Ok(done) => judged.push(done),
-                Err(failure) => failures.push(failure),
-            }
-        }
-    }
-    judged.sort_by_key(|(number, _)| *number);
-    (judged.into_iter().map(|(_, judged)| judged).collect(), failures)
-}
-
-impl Job<'_> {
-    fn run<'a>(&'a self, args: &'a Args) -> RunRequest<'a> {
-        let LoadedSuite { file, word, suite, text, is_found } = self.loaded;
-        let mut command = format!("raftcheck run {word}");
-        let needs_leader_change = failover::applies(args, self.loaded);
-        let demands = if is_kept(args, self.loaded) {
-            Demands::gate_of_kept_suite(needs_leader_change)
-        } else {
-            Demands::gate(needs_leader_change)
-        };
-        if *is_found {
-            return RunRequest {
-                demands,
-                file: Some(file),
-                version: self.version,
-                ..RunRequest::new(suite, text, command, self.seed)
-            };
-        }
-        command.extend(args.nodes.map(|nodes| format!(" --nodes {nodes}")));
-        command.extend(args.duration_ns.map(|ns| format!(" --for {}", units::duration_text(ns))));
-        command.extend(args.clients.map(|clients| format!(" --clients {clients}")));
-        command.extend(args.speed.map(|speed| format!(" --speed {speed}x")));
-        if let Some(cell) = &suite.cell {
-            command.push_str(&format!(" --cell {}", shell::quote(cell)));
-        }
-        if let Some(store) = &args.store {
-            command.push_str(&format!(" --store {}", shell::path(store)));
-        }
-        if let Some(workload) = &args.workload {
-            command.push_str(&format!(" --workload {workload}"));
-        }
-        command.push_str(match args.net {
-            None => "",
-            Some(Net::Switch) => " --net switch",
-            Some(Net::Kernel) => " --net kernel",
-        });
-        command.push_str(if args.pcap { " --pcap" } else { "" });
-        RunRequest {
-            file: Some(file),
-            overrides: &args.set,
-            demands,
-            version: self.version,
-            packets: if args.pcap { Packets::Captured } else { Packets::Forgotten },
-            guests: (!args.command.is_empty())
-                .then(|| Guests { command: &args.command, ..Guests::default() }),
-            after: if args.keep_running { After::Keep } else { After::Stop },
-            ..RunRequest::new(suite, text, command, self.seed)
-        }
-    }
 }

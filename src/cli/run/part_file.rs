@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 
 use judge::Judged;
 use parking_lot::{Mutex, MutexGuard};
+use report::gate::GateReport;
 use report::kept::KeptTally;
 use report::{NotRun, terminal};
 use runs::StoreMatch;
@@ -18,8 +19,8 @@ use serde::{Deserialize, Serialize};
 use util::exit::{Exit, Failure};
 use util::{files, shell};
 
-use super::Args;
 use super::sources::LoadedSuite;
+use super::{Args, Outcome};
 use crate::interrupt::runner;
 
 const FORMAT: u32 = 1;
@@ -44,6 +45,8 @@ pub(in crate::cli) struct RunPart {
     not_run: Vec<Skipped>,
     #[serde(default, skip_serializing_if = "KeptTally::is_empty")]
     pub(in crate::cli) kept_suites: KeptTally,
+    #[serde(default, skip_serializing_if = "GateReport::is_empty")]
+    pub(in crate::cli) gate: GateReport,
 }
 
 #[derive(PartialEq, Serialize, Deserialize)]
@@ -191,6 +194,7 @@ impl PartFile {
             runs: Vec::new(),
             not_run: Vec::new(),
             kept_suites: KeptTally::default(),
+            gate: GateReport::default(),
         };
         let earlier = RunPart::read(&result.file).ok();
         util::output_folder::create(&args.out)
@@ -235,22 +239,17 @@ impl PartFile {
         }
     }
 
-    pub(super) fn finish(
-        &self,
-        runs: &[Judged],
-        not_run: &[NotRun],
-        kept: &KeptTally,
-        exit: Exit,
-    ) -> Result<(), Failure> {
+    pub(super) fn finish(&self, outcome: &Outcome, exit: Exit) -> Result<(), Failure> {
         let mut result = self.result();
-        result.runs = runs.to_vec();
-        result.kept_suites = kept.clone();
+        result.runs = outcome.judged.clone();
+        result.kept_suites = outcome.kept.clone();
+        result.gate = outcome.gate.clone();
         let skipped = |skipped: &NotRun| Skipped {
             suite: skipped.suite.clone(),
             exit: skipped.exit,
             why: skipped.why.clone(),
         };
-        result.not_run = not_run.iter().map(skipped).collect();
+        result.not_run = outcome.not_run.iter().map(skipped).collect();
         if !crate::interrupt::interrupted() {
             result.exit = Some(exit);
         }

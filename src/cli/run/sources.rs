@@ -40,6 +40,17 @@ pub(in crate::cli) struct LoadedSuite {
     pub(in crate::cli) suite: Suite,
     /// Whether `hunt` has kept it. The options of the command line do not change such a suite.
     pub(in crate::cli) is_found: bool,
+    pub(in crate::cli) part: GatePart,
+}
+
+/// Why a command runs a suite.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(in crate::cli) enum GatePart {
+    Named,
+    /// It is a cell of `rules`.
+    Rule,
+    /// The gate has added it, as if with these options. If it tests too little, that is a gap and no failure.
+    Optional(String),
 }
 
 /// The suites that the arguments name, each once, those of a directory sorted by name.
@@ -70,7 +81,10 @@ pub(in crate::cli) fn of(paths: &[PathBuf]) -> Result<Vec<Source>, Failure> {
 
 /// Whether a word is a suite file, a folder or a built-in suite.
 pub(super) fn names_suites(word: &Path) -> bool {
-    word.is_dir() || suite::is_suite(word) || word.to_str().and_then(builtin_suites::find).is_some()
+    word.is_dir()
+        || suite::is_suite(word)
+        || super::rules::is_meant(word)
+        || word.to_str().and_then(builtin_suites::find).is_some()
 }
 
 fn is_absent(path: &Path) -> bool {
@@ -124,7 +138,7 @@ impl Source {
 /// The message for a path that does not exist. It suggests the suite that the user may have meant.
 fn not_found(path: &Path) -> String {
     const NEITHER: &str = "there is no such file, and raftcheck carries no suite of that name";
-    let carried: Vec<&str> = builtin_suites::all().map(BuiltinSuite::name).collect();
+    let carried: Vec<&str> = builtin_suites::all().map(BuiltinSuite::name).chain([rules::NAME]).collect();
     let name = path.file_stem().map(|name| name.to_string_lossy()).unwrap_or_default();
     if let Some(suite) = carried.iter().find(|suite| **suite == name) {
         return format!(
@@ -209,7 +223,14 @@ fn load_one(
         && let Some(run) = super::resolved::run_of(path)
     {
         let (suite, text) = super::resolved::read(run, sets, replaced)?;
-        return Ok(vec![LoadedSuite { file, word, text: text.into(), is_found: false, suite }]);
+        return Ok(vec![LoadedSuite {
+            file,
+            word,
+            text: text.into(),
+            is_found: false,
+            part: GatePart::Named,
+            suite,
+        }]);
     }
     if stores::is_store_file(&bytes) {
         return Err(Failure::usage(format!(
@@ -235,6 +256,7 @@ fn load_one(
         word: word.clone(),
         text: Arc::clone(&text),
         is_found: false,
+        part: GatePart::Named,
         suite,
     };
     Ok(read.suites.into_iter().map(loaded).collect())

@@ -12,6 +12,7 @@ mod socket;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
+use director::transcript::Opening;
 use host::Host;
 use judge::Judged;
 use prompt::{Line, Prompt};
@@ -23,7 +24,6 @@ use runs::{Guests, RunRequest, random_seed};
 use serde_json::json;
 use socket::Connection;
 use suite::Suite;
-use suite::live::Opening;
 use util::exit::{Exit, Failure};
 use util::shell;
 
@@ -143,7 +143,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let saved = failure::exit_of(keep(&judged[0], args));
     reporter.judged(&shown(&judged[0], args));
     reporter.finished(&judged);
-    Ok(judged[0].exit.worst(saved).worst(failure::exit_of(args.output.write_junit(&judged, &[]))))
+    Ok(judged[0].exit.worst(saved).worst(failure::exit_of(args.output.write_junit(&judged, &[], &[]))))
 }
 
 /// The verdict for people leaves out the waits that nobody typed, if they succeeded: the first step of a session, and those of a

@@ -13,7 +13,7 @@ use script::eval::{EvalContext, ExprValue, stored};
 use script::expr::Text;
 use script::model::{
     BeforeStart, EditUse, Ends, FaultUse, Heal, HeldAction, LinkDirection, LinkEnd, Nodes, OpFunction,
-    OrderUse, ScriptCall, Signal, StartExpect, StartUse, Verb, WriteUse,
+    OrderUse, ScriptCall, Signal, StartExpect, StartUse, TimerSpeed, Verb, WriteUse,
 };
 use stores::client::RequestNumber;
 use stores::edit::{DataEdit, FileEdit, SeedEntry};
@@ -67,6 +67,11 @@ pub enum Action {
         used: FaultUse,
         /// The node of the last moment.
         actor: Option<NodeId>,
+    },
+    /// Slow the timers of nodes down, or let them run normally.
+    Timers {
+        nodes: Vec<NodeId>,
+        speed: TimerSpeed,
     },
     /// Ask nodes for things, one after another.
     Order {
@@ -241,6 +246,9 @@ impl ActionResolver<'_> {
                     _ => None,
                 };
                 Action::Fault { label: self.label.unwrap_or_default().to_owned(), used, actor }
+            }
+            Verb::Timers { nodes, speed } => {
+                Action::Timers { nodes: self.nodes(nodes)?, speed: speed.clone() }
             }
             Verb::Messages { action, skip, count, to, .. } => {
                 let rule = MessageRule {

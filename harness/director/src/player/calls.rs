@@ -80,6 +80,7 @@ impl Player {
             obstacle,
         };
         self.operations.insert(number, operation);
+        self.scene.calls = number;
         match called.run_mode {
             RunMode::Foreground => InstructionResult::Enter(ThreadState::Calling(number)),
             RunMode::Background => InstructionResult::Go(

@@ -388,6 +388,12 @@ impl Player {
             Verb::Retry { op, at, .. } => {
                 return self.call_again(index, op, at.as_ref(), now, out, not_known);
             }
+            Verb::Violation { says, .. } => {
+                return InstructionResult::Go(
+                    self.threads[index].pc + 1,
+                    Some((StepStatus::Done, says.clone())),
+                );
+            }
             _ => {}
         }
         if let Some((tried, why)) = &self.threads[index].unaimed {

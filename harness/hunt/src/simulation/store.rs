@@ -121,6 +121,8 @@ impl Recording {
             false => Exit::Interrupted,
         };
         let judged = Judged {
+            rule: None,
+            is_gap: false,
             format: 1,
             suite: plan.suite.name.clone(),
             seed: plan.seed,

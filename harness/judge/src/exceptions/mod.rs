@@ -123,6 +123,7 @@ fn first_disturbing_step(suite: &Suite, taken: &[StepRecord]) -> Option<Nanos> {
                     | Verb::Retry { .. }
                     | Verb::Wait { .. }
                     | Verb::Assert(_)
+                    | Verb::Violation { .. }
                     | Verb::If { .. }
                     | Verb::Let(_)
                     | Verb::Repeat { .. }

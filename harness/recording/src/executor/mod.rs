@@ -4,6 +4,7 @@
 //! entry of its own there. Actions on one node run one at a time. All others run in parallel. Nodes and links were chosen before.
 
 mod processes;
+mod timers;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -15,6 +16,7 @@ use cluster::running_clock::RunningInstant;
 use director::player::{Action, ActionResult, ActionStatus, StorageEdit};
 use nemesis::claims::FaultId;
 use nemesis::fault::Injection;
+use nemesis::select::Selector;
 use nemesis::snapshot::ClusterSnapshot;
 use nemesis::target::{Cut, Target};
 use rand::SeedableRng;
@@ -23,6 +25,7 @@ use rundir::FaultEvent;
 use stores::messages::MessageOrder;
 use stores::order::{Elections, Fsync, Order, OrderKind};
 use stores::system::NodeId;
+use suite::FaultUse;
 use tokio::sync::Mutex;
 use tokio::task::JoinSet;
 
@@ -190,7 +193,9 @@ impl StepExecutor {
     ) -> Done {
         match action {
             Action::Signal { nodes, signal } => self.signal(&nodes, signal).await,
-            Action::Start { nodes, first, how, .. } => self.start(&nodes, first, &how, refused).await,
+            Action::Start { nodes, first, how, expect } => {
+                self.start(&nodes, first, &how, expect, refused).await
+            }
             Action::PowerLoss { nodes } => self.power_loss(&nodes).await,
             Action::Cut { links, what } => {
                 let mut active = self.active.lock().await;
@@ -209,21 +214,33 @@ impl StepExecutor {
             }
             Action::Heal { links } => self.heal_links(links).await,
             Action::Fault { label, used, actor } => {
-                let random = &mut ChaCha12Rng::seed_from_u64(self.seed ^ ticket);
-                let request = FaultRequest {
-                    kind: &used.fault,
-                    settings: &used.settings,
-                    actor,
-                    recorded: None,
-                    random,
-                };
-                let aimed = self.faults.aim(request, snapshot).map_err(ActionError::Unaimed)?;
-                self.begin_fault(label, aimed).await
+                self.begin_fault(label, self.aim(ticket, &used, actor, snapshot)?).await
             }
+            Action::Timers { nodes, speed } => self.set_timers(ticket, &nodes, &speed, snapshot).await,
             Action::EndFault { label } => self.end_fault(&label).await,
             Action::Order { orders } => self.order(orders).await,
             Action::Edit { nodes, edit } => self.edit(&nodes, edit).await,
         }
+    }
+
+    fn aim(
+        &self,
+        ticket: u64,
+        used: &FaultUse,
+        actor: Option<NodeId>,
+        mut snapshot: ClusterSnapshot,
+    ) -> Done<AimedFault> {
+        // Links and clocks belong to the host, so they need no process. A drawn target still has to run.
+        let is_of_host = nemesis::faults::find(&used.fault)
+            .is_some_and(|kind| kind.traits.acts_on_links || (kind.needs)(&used.settings).clocks);
+        let target = Selector::read(&used.settings, self.processes.len());
+        if is_of_host && matches!(target, Ok(Selector::Named(_) | Selector::All)) {
+            snapshot.nodes.iter_mut().for_each(|node| node.process = ProcessState::Running);
+        }
+        let random = &mut ChaCha12Rng::seed_from_u64(self.seed ^ ticket);
+        let request =
+            FaultRequest { kind: &used.fault, settings: &used.settings, actor, recorded: None, random };
+        self.faults.aim(request, snapshot).map_err(ActionError::Unaimed)
     }
 
     async fn cut(&self, active: &mut ActiveFaults, links: Vec<Link>, what: String, kind: Kind) -> Done {

@@ -4,6 +4,7 @@
 //! first such fault until the node runs again. A later fault takes the place of the earlier one, which is recorded as ended.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use checker::history::visible;
 use cluster::control::{ClusterControl, NodeSignal, ProcessState};
@@ -11,7 +12,7 @@ use cluster::start::{StartAs, StartOutcome};
 use nemesis::claims::FaultId;
 use nemesis::fault::Injection;
 use nemesis::node_fault::{NodeFault, NodeFaultKind};
-use script::model::{BeforeStart, Signal};
+use script::model::{BeforeStart, Signal, StartExpect};
 use stores::ids::list;
 use stores::system::NodeId;
 use tokio::sync::MutexGuard;
@@ -82,10 +83,12 @@ impl StepExecutor {
         nodes: &[NodeId],
         first: BeforeStart,
         how: &StartAs,
+        expect: StartExpect,
         refused: &mut Vec<NodeId>,
     ) -> Done {
         let _alone = self.lock_nodes(nodes).await;
-        let timeout = self.start_timeout();
+        let waits = expect != StartExpect::Running;
+        let timeout = if waits { self.start_timeout() } else { Duration::ZERO };
         let mut starts = JoinSet::new();
         for node in nodes.iter().copied() {
             if self.cluster.process(node) == ProcessState::Down {
@@ -122,7 +125,9 @@ impl StepExecutor {
         }
         up.sort_unstable();
         silent.sort_unstable();
-        if !silent.is_empty() {
+        if !waits && ended.is_empty() {
+            Ok(format!("{} started", list(nodes)))
+        } else if waits && !silent.is_empty() {
             ended.push(format!("{} did not answer within {timeout:?}", list(&silent)));
             Err(ActionError::Failed(ended.join("; ")))
         } else if ended.is_empty() {

@@ -8,12 +8,12 @@ use std::collections::VecDeque;
 use cluster::cluster::{ClockSource, FailingDisk};
 use director::RunEnd;
 use director::player::ScriptEvent;
+use director::transcript::{Given, Played, Transcript};
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
 use rundir::{Nanos, Phase, StepFailure, StepRecord};
 use script::model::{Script, ScriptStep};
 use serde_json::json;
-use suite::live::{Given, Played, Transcript};
 
 use super::socket::{GuestEvent, Replier};
 use super::{GuestArgs, Guests};

@@ -8,13 +8,14 @@ mod live;
 use std::fmt::Write as _;
 
 use checker::verdict::{counted, seconds};
-use judge::{Check, Judged};
+use judge::{Check, Judged, RuleOutcome, RuleVerdict};
 use parking_lot::Mutex;
 use rundir::plan::Plan;
 use rundir::{CallCounts, Phase, RunEvent, StepRecord, StepStatus};
 use util::exit::Exit;
 use util::shell;
 
+use super::gate::{self, GateReport};
 use super::kept::KeptTally;
 use super::{NotRun, OutputFormat, Reporter, Style};
 use crate::terminal::{self, Busy};
@@ -105,10 +106,19 @@ impl Reporter for Human {
         progress.line = None;
         let ran = !matches!(judged.exit, Exit::Harness | Exit::Usage | Exit::Unavailable | Exit::Interrupted);
         let advice = if progress.heard && ran && !judged.steps.is_empty() { LUCK } else { "" };
-        terminal::print(&match self.runs {
+        let rule = judged.rule.as_ref().map(|rule| rule_line(rule, self.style));
+        let is_all_said =
+            rule.is_some() && (judged.is_gap || is_plain_pass(judged)) && self.detail == Detail::Short;
+        let run = match self.runs {
             1 => full(judged, advice, self.detail, self.style),
+            _ if is_all_said => String::new(),
             _ => brief(judged, self.detail, self.style),
-        });
+        };
+        terminal::print(&(rule.unwrap_or_default() + &run));
+    }
+
+    fn left_out(&self, rule: &RuleVerdict) {
+        terminal::print(&rule_line(rule, self.style));
     }
 
     fn finished(&self, all: &[Judged]) {
@@ -118,17 +128,38 @@ impl Reporter for Human {
         }
     }
 
-    fn concluded(&self, all: &[Judged], not_run: &[NotRun], kept: &KeptTally, exit: Exit) {
+    fn concluded(&self, all: &[Judged], not_run: &[NotRun], kept: &KeptTally, gate: &GateReport, exit: Exit) {
         self.progress().line = None;
         if !kept.is_empty() {
             terminal::print(&format!("\n{}", kept.text("ran")));
         }
+        // The lines of the rules have their reasons, so only the gate repeats them in its list.
+        let gaps = if gate.nodes.is_empty() || exit == Exit::Differs { String::new() } else { gate.gaps() };
+        if gate.rules.len() > 1 || !gate.nodes.is_empty() {
+            terminal::print(&format!("\n{}{gaps}", gate.counts()));
+        }
         // The verdict of an only run is on the screen already.
         let is_one_of_several = !all.is_empty() && !not_run.is_empty();
-        if self.runs > 1 || all.len() > 1 || is_one_of_several || all.iter().any(|only| only.exit != exit) {
+        let has_no_run = self.runs == 0 && !gate.is_empty();
+        if has_no_run
+            || self.runs > 1
+            || all.len() > 1
+            || is_one_of_several
+            || all.iter().any(|only| only.exit != exit)
+        {
             terminal::print(&conclusion(all, not_run, exit, self.style));
         }
     }
+}
+
+fn rule_line(rule: &RuleVerdict, style: Style) -> String {
+    let word = rule.outcome.word();
+    let word = match rule.outcome {
+        RuleOutcome::Broken => style.bad(word),
+        RuleOutcome::Held => style.good(word),
+        RuleOutcome::NotTested { .. } => style.warn(word),
+    };
+    gate::rule_line(rule, &word)
 }
 
 /// The word that a run ends with.
@@ -318,6 +349,7 @@ fn conclusion(all: &[Judged], not_run: &[NotRun], exit: Exit, style: Style) -> S
     // The totals count only runs with a directory, so they must not stand alone if others are missing.
     let reason = match not_run.len() as u64 {
         0 if exit == of_runs || exit == Exit::Interrupted => String::new(),
+        0 if all.is_empty() => "nothing was tested; ".to_owned(),
         0 => "see the errors above; ".to_owned(),
         errors => format!("not all could run, see {} above; ", counted(errors, "errors")),
     };

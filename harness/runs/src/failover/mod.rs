@@ -68,10 +68,10 @@ pub struct Request<'a> {
     pub run: RunRequest<'a>,
     /// The folder for the run directories.
     pub out: &'a Path,
-    /// The fault to measure if no node replaces a leader that is cut off.
+    /// The fault that takes the leader out. Any violation that follows it counts.
+    pub fault: FaultUse,
+    /// The fault to measure if no node replaces the leader after the first one.
     pub fallback: Option<FaultUse>,
-    /// Whether the command injects partitions itself. If not, a violation that follows the isolation is only mentioned.
-    pub has_partitions: bool,
     /// The longest wait for a new leader.
     pub timeout_ns: u64,
     /// How many samples are taken side by side.
@@ -108,15 +108,15 @@ pub fn reuse_sentence(file: &Path, language: Language) -> String {
 }
 
 impl<'a> Request<'a> {
-    /// A request that falls back on a pause, and waits as long as the suite waits for a recovery.
+    /// A request that cuts the leader off, falls back on a pause, and waits as long as the suite waits for a recovery.
     pub fn new(runner: &Runner, run: RunRequest<'a>, out: &'a Path) -> Self {
         Self {
             runner: runner.noting_late_code(),
             timeout_ns: run.suite.quiesce_ns.max(TIMEOUT_NS_MIN),
             run,
             out,
+            fault: sample::isolation(),
             fallback: Some(sample::with_defaults("pause")),
-            has_partitions: true,
             jobs: 1,
         }
     }
@@ -134,11 +134,11 @@ impl<'a> Request<'a> {
         if !is_measurable(&self.run.suite.system) {
             return Ok(Measurement::without_runs(Failover::NotMeasurable));
         }
-        let isolated = self.measure_fault(&sample::isolation(), cache)?;
-        let is_final = isolated.failover != Failover::NoSuccessor
-            || isolated.kept.as_ref().is_some_and(Sample::is_violated);
-        let Some(fallback) = self.fallback.as_ref().filter(|_| !is_final) else { return Ok(isolated) };
-        isolated.kept.iter().for_each(|kept| run_files::discard(&kept.judged));
+        let first = self.measure_fault(&self.fault, cache)?;
+        let is_final =
+            first.failover != Failover::NoSuccessor || first.kept.as_ref().is_some_and(Sample::is_violated);
+        let Some(fallback) = self.fallback.as_ref().filter(|_| !is_final) else { return Ok(first) };
+        first.kept.iter().for_each(|kept| run_files::discard(&kept.judged));
         self.measure_fault(fallback, cache)
     }
 
@@ -158,16 +158,17 @@ impl<'a> Request<'a> {
             && samples
                 .iter()
                 .any(|sample| matches!(sample.failover_ns, Ok(_) | Err(NoFailover::NoSuccessor)));
-        if !self.has_partitions && fault.fault == ISOLATION {
-            sample::drop_violations_after_the_fault(&mut samples);
-        }
         if let Some(file) = file.filter(|_| has_result)
             && !samples.iter().any(Sample::is_violated)
         {
             file.write(&times, self.timeout_ns, load.is_saturated());
         }
         samples.sort_by_key(|sample| (!sample.is_violated(), !sample.is_finished()));
-        samples.iter().skip(1).for_each(|sample| run_files::discard(&sample.judged));
+        samples
+            .iter()
+            .skip(1)
+            .filter(|sample| !sample.is_violated())
+            .for_each(|sample| run_files::discard(&sample.judged));
         let failover = if has_result { median(&times) } else { Failover::NotMeasurable };
         let kept = samples.into_iter().next();
         Ok(Measurement { failover, reused_from: None, kept })
@@ -181,9 +182,7 @@ impl<'a> Request<'a> {
         let lock = || samples.lock();
         let has_enough = || {
             let samples = lock();
-            samples
-                .iter()
-                .any(|sample| sample.failover_ns.is_err() || (sample.is_violated() && self.has_partitions))
+            samples.iter().any(|sample| sample.failover_ns.is_err() || sample.is_violated())
                 || is_settled(&times_of(&samples))
         };
         let work = |number: usize, _: &(), _: &dyn Fn(String)| {

@@ -8,7 +8,7 @@ use checker::params::Param;
 use events::moment::{ACTOR, Moment};
 use judge::{Check, Judged};
 use parking_lot::Mutex;
-use report::{Reporter, terminal};
+use report::Reporter;
 use rundir::plan::Plan;
 use rundir::{FaultOutcome, RunEvent, layout};
 use suite::{FaultPlan, FaultStep, FaultUse, Suite, WHEN};
@@ -81,16 +81,6 @@ impl Sample {
         run_files::discard(&self.judged);
         let _ = self.judged.directory.parent().map(std::fs::remove_dir);
     }
-}
-
-/// Removes the samples whose violation may need the isolation, and tells the user about it.
-pub(super) fn drop_violations_after_the_fault(samples: &mut Vec<Sample>) {
-    if let Some(warning) = samples.iter().find_map(|sample| warning_of_isolation(&sample.judged)) {
-        terminal::note(&warning);
-    }
-    samples
-        .extract_if(.., |sample| warning_of_isolation(&sample.judged).is_some())
-        .for_each(|sample| sample.discard());
 }
 
 /// The warning for a command that injects no partition itself, if this sample has a violation that may need the isolation.

@@ -42,6 +42,10 @@ impl Capacity {
         Self { least: jobs, most, busy_share: 0.0, cores, workers: jobs, measured_at: Duration::ZERO }
     }
 
+    pub fn at_most(self, most: usize) -> Self {
+        Self { most: most.clamp(self.least, self.most), ..self }
+    }
+
     /// The capacity of this host for a command, whose user may have fixed the number of `jobs`.
     pub fn from_host(jobs: usize, is_fixed: bool) -> Self {
         if is_fixed { Self::fixed(jobs) } else { Self::filling(jobs, crate::load::cores()) }

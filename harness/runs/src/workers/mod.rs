@@ -9,6 +9,7 @@
 //!
 //! Invariant: every second of a run is charged to the strategy that was offered its worker.
 
+mod admission;
 mod capacity;
 mod executor;
 mod processes;
@@ -19,6 +20,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::pin::pin;
 use std::time::Duration;
 
+pub use admission::Admission;
 pub use capacity::Capacity;
 pub use executor::{Executor, HostLoad, Job, News, Run, Status};
 use judge::Judged;

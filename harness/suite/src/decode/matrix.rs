@@ -21,7 +21,7 @@ const CELLS_MAX: usize = 100;
 const NAMELESS: &str = "?";
 
 /// Sections that a cell can have in place of the suite's.
-const SECTIONS: [&str; 12] = [
+const SECTIONS: [&str; 14] = [
     "workload",
     "warm-up",
     "duration",
@@ -31,6 +31,8 @@ const SECTIONS: [&str; 12] = [
     "within",
     "op-timeout",
     "finish",
+    "attempts",
+    "rule",
     "quiesce",
     "checks",
     "thresholds",

@@ -22,7 +22,8 @@ pub(super) fn expand(node: &mut YamlNode, failover_ns: u64) {
     }
 }
 
-fn expanded(text: &str, failover_ns: u64) -> String {
+/// The text with each such duration replaced.
+pub fn expanded(text: &str, failover_ns: u64) -> String {
     let mut done = String::new();
     let mut rest = text;
     while let Some((before, after)) = rest.split_once(UNIT) {

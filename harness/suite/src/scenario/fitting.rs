@@ -11,7 +11,7 @@ use super::failovers::{self, FAILOVER_NS_MIN};
 use super::outline::{self, ParsedScenario, SITUATION};
 use super::{Case, Fitted, Majority, SECTION, ScenarioSource, Situation, Topic, Unfit, size};
 use crate::adapt::{self, entry_mut, move_to, scalar_at};
-use crate::diagnostics::{Diagnostic, Diagnostics, Problems, SourceSpan, StoreLack};
+use crate::diagnostics::{Diagnostic, Diagnostics, Problems, SourceSpan};
 use crate::entries::{SystemEntry, Vocabulary};
 use crate::model::{FaultPlan, Suite, SuiteFile};
 use crate::tree::{self, MapEntry, YamlNode, YamlValue};
@@ -255,18 +255,8 @@ impl Fitter<'_> {
         out.into_problems(self.file, self.parsed.source.clone(), self.sets)
     }
 
-    /// One step that the store cannot take may cause further diagnostics, so a lack explains all of them.
     fn unfit(&self, out: Diagnostics) -> Unfit {
-        let problems = crate::problems(out, self.file, self.parsed.source.clone(), self.sets);
-        let mut keys = Vec::new();
-        for lack in problems.all().iter().flat_map(|problem| &problem.lacks) {
-            match lack {
-                StoreLack::Unsupported(why) => return Unfit::Unsupported(why.clone()),
-                StoreLack::Key(key) if !keys.contains(key) => keys.push(key.clone()),
-                StoreLack::Key(_) => {}
-            }
-        }
-        if keys.is_empty() { Unfit::Invalid(problems) } else { Unfit::Keys(keys) }
+        Unfit::of(crate::problems(out, self.file, self.parsed.source.clone(), self.sets))
     }
 }
 

@@ -17,12 +17,14 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 pub use cases::Case;
+pub use failovers::expanded as expand_failovers;
 pub use fitting::fit;
 pub(crate) use fitting::fit_all;
 pub use outline::outline;
 pub(crate) use outline::{FAULT_MODELS, HITS, MAJORITIES, ROLES, SIZES, TOPICS};
+pub use script::rule::NO_EFFECT;
 
-use crate::diagnostics::Problems;
+use crate::diagnostics::{Problems, StoreLack};
 use crate::language::Bilingual;
 use crate::model::Suite;
 
@@ -30,8 +32,6 @@ use crate::model::Suite;
 pub const FAULT: &str = "fault";
 /// The label of the step that undoes the fault.
 pub const HEALED: &str = "healed";
-/// The label of a step that is done only if the fault did not take effect. Its `note` says why.
-pub const NO_EFFECT: &str = "no_effect";
 /// The label of a step that is done only if a majority is back and does not serve, so that the scenario starts the other nodes too.
 pub const STILL_DOWN: &str = "still_down";
 /// The label of the waits in which a majority serves, and the scenario still holds the other nodes back.
@@ -193,6 +193,21 @@ pub enum Unfit {
     Unsupported(String),
     /// The scenario or a `--set` argument has a mistake.
     Invalid(Problems),
+}
+
+impl Unfit {
+    /// One step that the store cannot take may cause further diagnostics, so a lack explains all of them.
+    pub fn of(problems: Problems) -> Self {
+        let mut keys = Vec::new();
+        for lack in problems.all().iter().flat_map(|problem| &problem.lacks) {
+            match lack {
+                StoreLack::Unsupported(why) => return Unfit::Unsupported(why.clone()),
+                StoreLack::Key(key) if !keys.contains(key) => keys.push(key.clone()),
+                StoreLack::Key(_) => {}
+            }
+        }
+        if keys.is_empty() { Unfit::Invalid(problems) } else { Unfit::Keys(keys) }
+    }
 }
 
 /// Whether a file is a portable scenario.

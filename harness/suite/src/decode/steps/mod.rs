@@ -12,6 +12,8 @@ mod network;
 mod operations;
 mod orders;
 mod processes;
+mod rule;
+mod timers;
 mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -35,6 +37,8 @@ use crate::tree::{MapEntry, YamlNode, YamlValue};
 pub(crate) const WITHIN: &str = "5s";
 /// How long the operations of steps may take where the suite says nothing.
 pub(crate) const OP_TIMEOUT: &str = "1s";
+/// The most runs of a scenario that is missed.
+pub(crate) const ATTEMPTS_MAX: u64 = 10;
 /// How deep procedures may call one another.
 const CALLS_MAX: usize = 16;
 /// The most steps of a suite, procedures put in their places.
@@ -86,6 +90,8 @@ pub(super) fn read(
     let within = time(suite, "within", Some(WITHIN), out);
     let op_timeout = time(suite, "op-timeout", Some(OP_TIMEOUT), out);
     let finish = finish(suite, out);
+    let attempts = suite.take("attempts").and_then(|entry| attempts(&entry.value, out));
+    let rule = suite.take("rule").and_then(|entry| rule::read(entry, vocabulary, out));
     let mut steps = Steps { value: None };
     let mut reader = Reader::new(system, vocabulary, procedures);
     let read = reader.steps(&entry.value, out);
@@ -96,8 +102,8 @@ pub(super) fn read(
     if let (Some(read), Some(within), Some(op_timeout), Some(finish)) = (read, within, op_timeout, finish)
         && out.len() == before
     {
-        let script =
-            Script { steps: read, finish, within_ns: within.ns, op_timeout_ns: op_timeout.ns.max(1_000_000) };
+        let op_timeout_ns = op_timeout.ns.max(1_000_000);
+        let script = Script { steps: read, finish, within_ns: within.ns, op_timeout_ns, attempts, rule };
         steps.value = Some(Some(script));
     }
     steps
@@ -137,6 +143,13 @@ pub(super) fn refuse(root: &YamlNode, out: &mut Diagnostics) {
         };
         out.push(Diagnostic::new(entry.key_place.clone(), message).label("remove this").help(help));
     }
+}
+
+fn attempts(node: &YamlNode, out: &mut Diagnostics) -> Option<u64> {
+    let text = &scalar(node, "a whole number", out)?.text;
+    crate::scalars::count(text, 1, ATTEMPTS_MAX)
+        .map_err(|error| out.push(crate::settings::malformed(node.place.clone(), "attempts", text, error)))
+        .ok()
 }
 
 fn finish(suite: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Finish> {
@@ -188,6 +201,8 @@ struct Reader<'r, 'n> {
     /// Copies of data that have been made.
     copies: BTreeSet<String>,
     count: usize,
+    /// Whether the last step `timers` has slowed clocks down.
+    has_slow_timers: bool,
 }
 
 /// The verb of a step and its value.
@@ -202,8 +217,7 @@ type ReadVerb<'r, 'n> =
     fn(&mut Reader<'r, 'n>, &Given<'n>, &mut Fields<'n>, &mut Diagnostics) -> Option<Verb>;
 
 /// Keys that stand beside a verb.
-pub(crate) const BESIDE: [&str; 9] =
-    ["label", "note", "within", "for", "then", "else", "do", "until", "with"];
+pub const BESIDE: [&str; 9] = ["label", "note", "within", "for", "then", "else", "do", "until", "with"];
 
 /// All verbs, in the order of the page, with a sentence and an example.
 pub(crate) const VERBS: &[(&str, &str)] = &[
@@ -301,6 +315,10 @@ pub(crate) const VERBS: &[(&str, &str)] = &[
         "Waits for a moment, a time or a condition: `wait: elected`, `wait: 2s`, `wait: role(n1) = leader@1` with `within`, `for`, `then`, `else`.",
     ),
     ("assert", "Demands a condition: `assert: term(n1) = 1`."),
+    (
+        "violation",
+        "States that the store has violated a check: `violation: { of: term-monotonic, says: TEXT, proof: [LABEL] }`.",
+    ),
     ("if", "Takes one of two branches: `if: role(n1) = leader` with `then`, `else`."),
     ("let", "Binds names: `let: { L: leader(), \"F1, F2\": others(L) }`."),
     ("repeat", "Repeats steps: `repeat: 3` with `do`, `until`."),
@@ -329,6 +347,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             faults: BTreeSet::new(),
             copies: BTreeSet::new(),
             count: 0,
+            has_slow_timers: false,
         }
     }
 
@@ -405,7 +424,11 @@ impl<'r, 'n> Reader<'r, 'n> {
             return None;
         }
         let verb = verb?;
-        let text = format!("{}: {}", given.verb, args::shown(given.value));
+        let text = match &verb {
+            // The step log has its sentence, with the names filled in.
+            Verb::Violation { check, .. } => format!("{}: {check}", given.verb),
+            _ => format!("{}: {}", given.verb, args::shown(given.value)),
+        };
         // The place of the verb; `number_lines` makes a line of it.
         Some(ScriptStep { line: given.place.range.start, text, label, note, within_ns, verb })
     }
@@ -519,7 +542,7 @@ impl<'r, 'n> Reader<'r, 'n> {
 }
 
 /// The verb for either name of a fault that has two.
-pub(crate) fn verb_name(name: &str) -> &str {
+pub fn verb_name(name: &str) -> &str {
     TWO_NAMES.iter().find(|(fault, _)| *fault == name).map_or(name, |(_, verb)| verb)
 }
 
@@ -555,6 +578,7 @@ fn reader_of<'r, 'n>(verb: &str) -> ReadVerb<'r, 'n> {
         "retry" => Reader::retry,
         "wait" => Reader::wait,
         "assert" => Reader::assert,
+        "violation" => Reader::violation,
         "if" => Reader::decide,
         "let" => Reader::bind,
         "repeat" => Reader::repeat,

@@ -2,11 +2,11 @@
 //!
 //! Invariant: an order that the system does not know is refused here, and so is an expectation of one that only begins.
 
-use script::expr::{Expr, ExprKind, Text, Type};
-use script::model::{Nodes, OrderExpect, OrderUse, RunMode, Verb};
-use stores::order::{Elections, Fsync, MemberRole, Order, OrderKind};
+use script::expr::Type;
+use script::model::{OrderExpect, OrderUse, RunMode, Verb};
+use stores::order::{Fsync, MemberRole, Order, OrderKind};
 
-use super::args::{choice, one_of, required};
+use super::args::{one_of, required};
 use super::{Given, Reader, reader_of};
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::fields::Fields;
@@ -16,9 +16,8 @@ use crate::tree::{MapEntry, YamlValue};
 pub(super) const LONG: [&str; 7] =
     ["campaign", "transfer", "snapshot", "add-member", "promote", "remove-member", "change-members"];
 
-const EXPECT: [(&str, OrderExpect); 3] =
+pub(super) const EXPECT: [(&str, OrderExpect); 3] =
     [("done", OrderExpect::Done), ("refused", OrderExpect::Refused), ("any", OrderExpect::Any)];
-const ELECTIONS: [(&str, Elections); 2] = [("manual", Elections::Manual), ("armed", Elections::Armed)];
 const PARTS: [(&str, MemberRole); 3] =
     [("voter", MemberRole::Voter), ("learner", MemberRole::Learner), ("witness", MemberRole::Witness)];
 
@@ -90,27 +89,6 @@ impl<'r, 'n> Reader<'r, 'n> {
         self.order(OrderKind::Transfer, "from", given, out, |reader, fields, out| {
             reader.optional(fields, "to", &[Type::Node], out).ok().map(OrderUse::Transfer)
         })
-    }
-
-    /// `manual`, or `{ nodes: n1, elections: manual }`.
-    pub(super) fn timers(
-        &mut self,
-        given: &Given<'n>,
-        _: &mut Fields<'n>,
-        out: &mut Diagnostics,
-    ) -> Option<Verb> {
-        if let YamlValue::Map(_) = &given.value.value {
-            return self.order(OrderKind::Elections, "nodes", given, out, |_, fields, out| {
-                let example = ("elections", "elections: manual");
-                let read = |node, out: &mut _| choice(node, "elections", ELECTIONS, out);
-                required(fields, example, out, read).map(Order::Elections).map(OrderUse::Ready)
-            });
-        }
-        self.can_be_told(OrderKind::Elections, given, out)?;
-        let order = OrderUse::Ready(Order::Elections(choice(given.value, "elections", ELECTIONS, out)?));
-        let expect = OrderExpect::Done;
-        let run_mode = RunMode::Foreground;
-        Some(Verb::Order { nodes: everybody(), order, expect, run_mode, name: None })
     }
 
     pub(super) fn poke(
@@ -188,10 +166,4 @@ impl<'r, 'n> Reader<'r, 'n> {
         }
         Some(Verb::Order { nodes, order, expect, run_mode: RunMode::Background, name })
     }
-}
-
-/// The first members of the cluster.
-fn everybody() -> Nodes {
-    let kind = ExprKind::Call { function: script::expr::Function::Nodes, args: vec![], filters: vec![] };
-    vec![Text { text: "nodes()".to_owned(), expr: Expr { range: 0..7, kind } }]
 }

@@ -16,8 +16,12 @@ use crate::tree::YamlValue;
 const BOOTSTRAP: [(&str, Bootstrap); 2] =
     [("announced", Bootstrap::Announced), ("not-announced", Bootstrap::NotAnnounced)];
 const TWIN_DATA: [(&str, TwinData); 2] = [("own", TwinData::Own), ("shared", TwinData::Shared)];
-const EXPECT: [(&str, StartExpect); 3] =
-    [("up", StartExpect::Up), ("refused", StartExpect::Refused), ("any", StartExpect::Any)];
+const EXPECT: [(&str, StartExpect); 4] = [
+    ("up", StartExpect::Up),
+    ("refused", StartExpect::Refused),
+    ("any", StartExpect::Any),
+    ("running", StartExpect::Running),
+];
 
 impl<'r, 'n> Reader<'r, 'n> {
     pub(super) fn signal(

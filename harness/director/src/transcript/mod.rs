@@ -12,7 +12,7 @@ use script::model::{Script, ScriptStep, Verb};
 use stores::system::NodeId;
 use units::duration_text;
 
-use crate::{Problems, Suite, Vocabulary, write};
+use suite::{Problems, Suite, Vocabulary, write};
 
 const FILE: &str = "the session";
 const SECOND_NS: u64 = 1_000_000_000;
@@ -45,7 +45,7 @@ impl Opening<'_> {
             write::word(self.store),
             self.spares
         );
-        let Suite { system, quiesce_ns, .. } = crate::read(FILE, plain.as_bytes(), self.sets, vocabulary)?;
+        let Suite { system, quiesce_ns, .. } = suite::read(FILE, plain.as_bytes(), self.sets, vocabulary)?;
         let facts = system.facts();
         let (word, vocabulary) = system.word_and_vocabulary();
         let timeout = duration_text(quiesce_ns.max(TIMEOUT_NS));
@@ -72,7 +72,7 @@ impl Opening<'_> {
             true => "steps:\n  - { wait: leader, else: [] }\n",
             false => "steps:\n  - assert: running(n1)\n",
         });
-        let mut suite = crate::read(FILE, text.as_bytes(), &[], &vocabulary)?;
+        let mut suite = suite::read(FILE, text.as_bytes(), &[], &vocabulary)?;
         if is_unchecked {
             // No step makes the reads that `converges` needs.
             suite.checks.clear();
@@ -139,11 +139,10 @@ impl Transcript {
     /// The error for a line whose first word is no step. At a prompt, that word may have been meant as any command.
     fn unknown_command(&self, yaml: &str) -> Option<String> {
         let word = yaml.split(':').next().filter(|word| !word.starts_with('{'))?;
-        let verbs = crate::verbs().iter().map(|(verb, _)| *verb);
+        let verbs = suite::verbs().iter().map(|(verb, _)| *verb);
         let known: Vec<&str> = verbs.chain(self.actions.iter().map(String::as_str)).collect();
         let advice = util::suggest::did_you_mean(word, &known).unwrap_or_else(|| "type `help`".to_owned());
-        (!known.contains(&crate::decode::verb_name(word)))
-            .then(|| format!("unknown command `{word}`; {advice}"))
+        (!known.contains(&suite::verb_name(word))).then(|| format!("unknown command `{word}`; {advice}"))
     }
 
     pub fn add(&mut self, given: Given, played: Played) {
@@ -164,7 +163,7 @@ impl Transcript {
     }
 
     fn script(&self, text: &str) -> Result<Script, Problems> {
-        Ok(crate::read(FILE, text.as_bytes(), &[], &self.vocabulary)?.script.unwrap_or_default())
+        Ok(suite::read(FILE, text.as_bytes(), &[], &self.vocabulary)?.script.unwrap_or_default())
     }
 
     /// The session as the text of a suite. Another run elects other leaders, so interchangeable nodes
@@ -298,7 +297,7 @@ mod tests {
 
     fn transcript() -> Transcript {
         let opening = Opening { store: "raftkv", nodes: None, spares: 0, sets: &[], checks: &[] };
-        let (suite, text) = opening.read(&crate::vocabulary()).unwrap();
+        let (suite, text) = opening.read(&suite::vocabulary()).unwrap();
         Transcript::new(&suite, text)
     }
 

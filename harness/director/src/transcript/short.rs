@@ -2,7 +2,7 @@
 //!
 //! Invariant: this only spells a line out as YAML. The reader of suites decides what it means, and whether it is right.
 
-use crate::decode::BESIDE;
+use suite::BESIDE;
 
 /// The entry of `steps` that a line stands for, without its dash. A line that is YAML already stays as it is.
 pub(super) fn spelled_out(line: &str) -> Result<String, String> {
@@ -66,7 +66,7 @@ fn operation(
         ));
     }
     let given = places.iter().zip(words).map(|(place, word)| match *place {
-        "key" => format!("key: {}", crate::write::word(word)),
+        "key" => format!("key: {}", suite::write::word(word)),
         _ => format!("{place}: {}", value(word)),
     });
     // A line that names a node or an outcome is about this very moment. Any other one wants an answer.
@@ -141,7 +141,7 @@ fn nodes(line: &str) -> String {
 }
 
 fn map(entries: impl IntoIterator<Item = String>) -> String {
-    crate::write::map(entries)
+    suite::write::map(entries)
 }
 
 #[cfg(test)]

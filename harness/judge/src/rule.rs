@@ -1,0 +1,119 @@
+//! What a run shows of the rule that its scenario puts to the test.
+//!
+//! Invariant: a rule is `held` or `broken` only after the step with the label `reached`. It is `broken` only by the evidence that the
+//! rule expects. Any other violation fails the run too, and leaves the rule untested.
+
+use checker::history::Recording;
+use checker::verdict::{Evidence, Verdict};
+use rundir::{PointRecord, Stage, StepRecord, StepStatus};
+use script::rule::{NO_EFFECT, REACHED, Rule};
+use serde::{Deserialize, Serialize};
+use suite::Suite;
+use util::exit::Exit;
+
+use crate::{Check, Judged, RecordedRun, clause};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RuleVerdict {
+    /// The cell of the suite, or else the suite.
+    pub name: String,
+    pub says: String,
+    #[serde(flatten)]
+    pub outcome: RuleOutcome,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", tag = "outcome")]
+pub enum RuleOutcome {
+    Broken,
+    Held,
+    NotTested {
+        /// A clause, which also names the key of the store file that would help.
+        why: String,
+    },
+}
+
+impl RuleOutcome {
+    pub fn word(&self) -> &'static str {
+        match self {
+            Self::Broken => "broken",
+            Self::Held => "held",
+            Self::NotTested { .. } => "not tested",
+        }
+    }
+}
+
+/// Adds the verdict on the rule. A run that has not tested its rule is no pass.
+pub(super) fn add(suite: &Suite, recorded: &RecordedRun, judged: &mut Judged) {
+    let Some(rule) = suite.script.as_ref().and_then(|script| script.rule.as_ref()) else { return };
+    let outcome = outcome(rule, recorded, judged);
+    match &outcome {
+        RuleOutcome::Broken => {
+            let question = rule.question.as_ref().map(|id| format!(" `raftcheck ask {id}` explains why."));
+            let remark = format!(
+                "the store breaks a rule: {} {}{}",
+                rule.says,
+                rule.must,
+                question.unwrap_or_default()
+            );
+            judged.remarks.insert(0, remark);
+        }
+        RuleOutcome::NotTested { why } if judged.exit == Exit::AsExpected => {
+            judged.exit = Exit::Vacuous;
+            judged.headline = format!("the rule was not tested: {why}");
+        }
+        _ => {}
+    }
+    let name = suite.cell.as_ref().unwrap_or(&suite.name).clone();
+    judged.rule = Some(RuleVerdict { name, says: rule.says.clone(), outcome });
+}
+
+fn outcome(rule: &Rule, recorded: &RecordedRun, judged: &Judged) -> RuleOutcome {
+    let done = |label: &str| {
+        judged.steps.iter().find(|step| step.came == StepStatus::Done && step.label.as_deref() == Some(label))
+    };
+    let is_reached = done(REACHED).is_some();
+    if is_reached && judged.checks.iter().any(|check| shows_breach(check, rule, &recorded.history)) {
+        return RuleOutcome::Broken;
+    }
+    let reason = |step: &StepRecord| step.note.clone().unwrap_or_else(|| step.text());
+    let missed = judged.steps.iter().find(|step| step.came == StepStatus::Missed);
+    let why = if judged.checks.iter().any(Check::is_violated) {
+        "its scenario has met another violation".to_owned()
+    } else if let Some(step) = missed.or(done(NO_EFFECT)).filter(|_| !judged.is_void()) {
+        reason(step)
+    } else if judged.exit != Exit::AsExpected {
+        judged.headline.clone()
+    } else if rule.cuts_log && !recorded.record.as_ref().is_some_and(|record| has_cut_log(&record.points)) {
+        "nothing was lost, but no node removed or rewrote its log. Let the store keep less of it after a snapshot".to_owned()
+    } else if is_reached {
+        return RuleOutcome::Held;
+    } else {
+        format!("no step with the label `{REACHED}` was done")
+    };
+    RuleOutcome::NotTested { why: clause(&why) }
+}
+
+fn shows_breach(check: &Check, rule: &Rule, history: &Recording) -> bool {
+    let Verdict::Violated(found) = &check.verdict else { return false };
+    let is_on_key = |evidence: &Evidence| {
+        let call = evidence.call.and_then(|call| history.call(call));
+        call.is_some_and(|call| rule.keys.iter().any(|key| **key == *call.op.key().0))
+    };
+    rule.checks.contains(&check.name) || found.evidence.iter().any(is_on_key)
+}
+
+/// The log is the file that is changed most often. A rewrite of it renames a file whose name begins with that of the log.
+fn has_cut_log(points: &[PointRecord]) -> bool {
+    let running = || {
+        let of_run = points.iter().filter(|point| point.stage == Stage::Run);
+        of_run.filter_map(|point| {
+            let mut words = point.point.split(' ');
+            Some((words.next()?, words.next()?, point.passes))
+        })
+    };
+    let Some((_, log, _)) = running().max_by_key(|(_, _, passes)| *passes) else { return false };
+    running().any(|(operation, file, _)| {
+        matches!(operation, "remove" | "rename" | "truncate") && file.starts_with(log)
+    })
+}

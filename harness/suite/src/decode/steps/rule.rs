@@ -1,0 +1,76 @@
+//! What a scenario claims: its section `rule`, and the step `violation`.
+
+use script::model::Verb;
+use script::rule::Rule;
+
+use super::super::unknown;
+use super::args::{one_of, required};
+use super::{Given, Reader};
+use crate::diagnostics::Diagnostics;
+use crate::entries::Vocabulary;
+use crate::fields::{Fields, items, scalar};
+use crate::tree::{MapEntry, YamlNode};
+
+/// The checks that every run makes. No suite names them under `checks`.
+const OF_EVERY_RUN: [&str; 2] = ["recovers", "nodes-stay-up"];
+
+pub(super) fn read(entry: &MapEntry, vocabulary: &Vocabulary, out: &mut Diagnostics) -> Option<Rule> {
+    let mut fields = Fields::new(&entry.value, "`rule`", out)?.at(entry.key_place.clone());
+    let says = required(&mut fields, ("says", "says: The vote is durable."), out, text);
+    let must = required(&mut fields, ("must", "must: Sync the vote before you answer."), out, text);
+    let question = fields.take("question").and_then(|entry| text(&entry.value, out));
+    let keys = list(&mut fields, "keys", out, text);
+    let known = [check_names(vocabulary), OF_EVERY_RUN.into()].concat();
+    let checks = list(&mut fields, "checks", out, |node, out| name(node, "check", &known, out));
+    let cuts_log = one_of(&mut fields, "cuts-log", false, [("true", true), ("false", false)], out);
+    fields.finish(out);
+    Some(Rule { says: says?, must: must?, question, keys: keys?, checks: checks?, cuts_log: cuts_log? })
+}
+
+impl<'n> Reader<'_, 'n> {
+    pub(super) fn violation(
+        &mut self,
+        given: &Given<'n>,
+        _: &mut Fields<'n>,
+        out: &mut Diagnostics,
+    ) -> Option<Verb> {
+        let mut fields = self.map(given, out)?;
+        let checks = check_names(self.vocabulary);
+        let check = required(&mut fields, ("of", "of: term-monotonic"), out, |node, out| {
+            name(node, "check", &checks, out)
+        });
+        let says = required(&mut fields, ("says", "says: n1 has forgotten its term"), out, text);
+        let labels = Vec::from_iter(self.names.labels.iter().map(String::as_str));
+        let proof = list(&mut fields, "proof", out, |node, out| name(node, "label", &labels, out));
+        fields.finish(out);
+        Some(Verb::Violation { check: check?, says: says?, proof: proof? })
+    }
+}
+
+fn check_names(vocabulary: &Vocabulary) -> Vec<&'static str> {
+    vocabulary.checks.iter().map(|check| check.entry.name).collect()
+}
+
+fn text(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
+    Some(scalar(node, "a text", out)?.text.trim().to_owned())
+}
+
+fn name(node: &YamlNode, what: &str, known: &[&str], out: &mut Diagnostics) -> Option<String> {
+    let name = text(node, out)?;
+    if !known.contains(&name.as_str()) {
+        out.push(unknown(&node.place, what, &name, known));
+        return None;
+    }
+    Some(name)
+}
+
+/// An optional list. All of its items are read, also after one with a mistake.
+fn list(
+    fields: &mut Fields<'_>,
+    key: &'static str,
+    out: &mut Diagnostics,
+    read: impl Fn(&YamlNode, &mut Diagnostics) -> Option<String>,
+) -> Option<Vec<String>> {
+    let items = fields.take(key).map_or(&[][..], |entry| items(&entry.value));
+    Vec::from_iter(items.iter().map(|item| read(item, out))).into_iter().collect()
+}

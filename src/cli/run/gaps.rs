@@ -1,0 +1,109 @@
+//! What a command has not tested, and the file that passes this on to `summary`.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use judge::{Judged, RuleVerdict, clause};
+use report::gate::GateReport;
+use stores::facts::Keeps;
+use stores::order::OrderKind;
+use stores::system::StoreFacts;
+
+use super::defaults::GATE;
+use super::sources::{GatePart, LoadedSuite};
+use super::{Args, optional, stored};
+
+/// The file in the `--out` folder that has the report of the last command. A part has its own file.
+pub(in crate::cli) const FILE: &str = "gate.json";
+const FORMAT: u64 = 1;
+const HUNT: &str = "`raftcheck hunt` tests these";
+
+/// `untested` has the rules whose scenarios did not run.
+pub(super) fn report(
+    args: &Args,
+    loaded: &[LoadedSuite],
+    untested: Vec<RuleVerdict>,
+    judged: &[Judged],
+) -> GateReport {
+    let mut report = GateReport::default();
+    untested.into_iter().for_each(|rule| report.add_rule(rule));
+    judged.iter().for_each(|run| report.add_run(run));
+    let position = |name: &str| rules::names().position(|known| known == name);
+    report.rules.sort_by_key(|rule| position(&rule.name));
+    let own = Vec::from_iter(loaded.iter().filter(|loaded| args.is_gate && !loaded.is_found));
+    let Some(first) = own.first() else { return report };
+    let has_run =
+        |loaded: &LoadedSuite| judged.iter().any(|run| run.suite == loaded.suite.title() && !run.is_gap);
+    report.nodes =
+        own.iter().filter(|loaded| has_run(loaded)).map(|loaded| loaded.suite.system.nodes).collect();
+    for run in judged.iter().filter(|run| run.rule.is_none() && !run.is_gap) {
+        for note in &run.exercised.unchecked {
+            report.add_gap(format!("a part of {}", run.suite), clause(note));
+        }
+    }
+    let store = first.suite.system.facts();
+    add_suites(&mut report, &own, &store);
+    add_functions(&mut report, args, &own, &store);
+    add_other_faults(&mut report, &store);
+    report
+}
+
+fn add_suites(report: &mut GateReport, own: &[&LoadedSuite], store: &StoreFacts) {
+    for name in GATE.into_iter().chain([optional::POWER_FAILURES]) {
+        let suite = own.iter().find(|loaded| loaded.word == name).map(|loaded| &loaded.suite);
+        if suite.is_some_and(|suite| suite.faults.is_some()) {
+            continue;
+        }
+        let why = match name {
+            "partition" if own.iter().all(|loaded| loaded.suite.system.nodes == 1) => {
+                "it needs several nodes, as with `--nodes 3`".to_owned()
+            }
+            _ if store.keeps == Keeps::Nothing => {
+                "it restarts nodes, and the store file says `keeps: nothing`".to_owned()
+            }
+            _ => format!("it does not fit this store, and `raftcheck run {name} --dry-run` says why"),
+        };
+        report.add_gap(format!("suite {name}"), why);
+    }
+}
+
+fn add_functions(report: &mut GateReport, args: &Args, own: &[&LoadedSuite], store: &StoreFacts) {
+    let with_clients = own.iter().filter(|loaded| loaded.part != GatePart::Rule);
+    let called: BTreeSet<&str> = with_clients.flat_map(|loaded| optional::functions(&loaded.suite)).collect();
+    let why = if args.workload.is_some() { "leave `--workload` out" } else { HUNT };
+    for function in store.ops.iter().filter(|function| !called.contains(*function)) {
+        report.add_gap(format!("`{function}`"), why);
+    }
+}
+
+fn add_other_faults(report: &mut GateReport, store: &StoreFacts) {
+    for faults in ["clock jumps", "slow networks", "slow and failing disks", "damaged data"] {
+        report.add_gap(faults, HUNT);
+    }
+    if store.orders.contains(&OrderKind::Members) {
+        report.add_gap("changes of members", HUNT);
+    } else {
+        report.add_gap(
+            "changes of members",
+            "add `add-member` and `remove-member` under `actions`, and run `raftcheck hunt`",
+        );
+    }
+    for action in store.actions() {
+        report.add_gap(format!("`{}`", action.name), HUNT);
+    }
+    report.add_gap("a node that has lost its disk", "`raftcheck ask amnesia-one-of-three` tests this");
+}
+
+/// Replaces the report of the last command in the `--out` folder.
+pub(super) fn save(out: &Path, report: &GateReport) {
+    stored::save(
+        &out.join(FILE),
+        FORMAT,
+        Some(report).filter(|report| !report.is_empty()),
+        "what was not tested",
+    );
+}
+
+pub(in crate::cli) fn read(file: &Path) -> GateReport {
+    stored::read(file, FORMAT)
+}

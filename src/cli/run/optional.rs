@@ -1,0 +1,71 @@
+//! The suites that the gate adds as far as the store file makes them possible: a power failure, and kills under each further workload.
+
+use std::collections::BTreeSet;
+
+use suite::{Replaced, Suite, Vocabulary};
+use util::exit::Failure;
+
+use super::sources::{GatePart, LoadedSuite};
+use super::{Args, load};
+use crate::cli::{builtin_suites, stores};
+
+pub(super) const POWER_FAILURES: &str = "disk";
+/// A restart shows whether each kind of data is in the log and in the snapshots.
+const FOR_WORKLOADS: &str = "kill";
+/// These suites are half as long as the others.
+const DURATION_NS: u64 = 15_000_000_000;
+/// They take three nodes, unless the store file or the command line states a size.
+const NODES: u16 = 3;
+
+/// `named` has the other suites of the gate.
+pub(super) fn suites(args: &Args, named: &[LoadedSuite]) -> Result<Vec<LoadedSuite>, Failure> {
+    let Some(store) = args.store.as_deref().filter(|_| args.is_gate) else { return Ok(Vec::new()) };
+    let store_name = store.display().to_string();
+    let vocabulary = stores::with_file(suite::vocabulary(), store, &store_name)?;
+    let read = |name, workload| read(args, name, workload, &store_name, &vocabulary);
+    let mut added = Vec::from_iter(
+        read(POWER_FAILURES, args.workload.as_deref()).filter(|disk| disk.suite.faults.is_some()),
+    );
+    let mut called: BTreeSet<&str> = named.iter().flat_map(|loaded| functions(&loaded.suite)).collect();
+    for kind in workloads::registry().iter().filter(|_| args.workload.is_none()) {
+        let Some(mut loaded) = read(FOR_WORKLOADS, Some(kind.name)) else { continue };
+        let own = functions(&loaded.suite);
+        if own.iter().any(|function| !called.contains(function)) {
+            called.extend(own);
+            loaded.suite.cell = Some(kind.name.to_owned());
+            added.push(loaded);
+        }
+    }
+    Ok(added)
+}
+
+/// The functions that the clients of a suite call.
+pub(super) fn functions(suite: &Suite) -> Vec<&'static str> {
+    workloads::find(&suite.workload.kind)
+        .map(|kind| (kind.functions)(&suite.workload.settings))
+        .unwrap_or_default()
+}
+
+/// `None` if the store cannot run it.
+fn read(
+    args: &Args,
+    name: &str,
+    workload: Option<&str>,
+    store: &str,
+    vocabulary: &Vocabulary,
+) -> Option<LoadedSuite> {
+    let text = builtin_suites::find(name)?.text;
+    let facts = &vocabulary.system(store)?.facts;
+    let nodes = args.nodes.or((facts.sizes.is_empty() && facts.roles.len() <= 1).then_some(NODES));
+    let replaced = Replaced { workload, nodes, ..Replaced::store(store) };
+    let (mut file, _) = suite::read_file_for(replaced, name, text.as_bytes(), &args.set, vocabulary).ok()?;
+    let duration_ns = args.duration_ns.unwrap_or(DURATION_NS);
+    Some(LoadedSuite {
+        file: name.to_owned(),
+        word: name.to_owned(),
+        text: text.into(),
+        suite: Suite { duration_ns, ..file.suites.swap_remove(0) },
+        is_found: false,
+        part: GatePart::Optional(load::options(nodes, Some(duration_ns), workload)),
+    })
+}
