@@ -80,6 +80,10 @@ impl AimedFault {
         Self { label: FaultLabel::new(kind, what), fault, target, may_overlap: false }
     }
 
+    pub(super) fn overlapping(self) -> Self {
+        Self { may_overlap: true, ..self }
+    }
+
     /// A process fault of a node that a step has named.
     pub(super) fn at_node(fault: NodeFault) -> Self {
         Self {

@@ -7,6 +7,7 @@
 #
 # Three techniques do the work. A voter with slow timers still votes, but does not stand, so it chooses the winner. A cut drops the
 # frames that are being delayed, so it takes a message back. And a restart leaves no old request that could decide an election.
+# Slow timers last for 20 election timeouts, so a wait that relies on them has a limit of its own.
 # No step reads at a leader whose timers are slow, because a correct lease would then look broken.
 
 # The habits that a rule may need, each with what to say if the store lacks it.
@@ -176,8 +177,12 @@ procedures:
     steps:
       - wait: 1.2 failovers
       - timers: { nodes: voter, elections: slow }
+      # The voter's own requests for votes wait in its connections.
+      - fault: { connections: { target: voter, how: reset, links: nodes } }
+        label: reset
       - call: connect
         with: { one: candidate_node, other: voter }
+      - heal: reset
 
   # Offers a candidate that lacks the key `k`. The voter has it, and must refuse.
   offer-behind:
@@ -220,6 +225,7 @@ procedures:
     steps:
       - let: { Term: term(ahead) }
       - wait: leader_of({behind, ahead}) != none or term(ahead) >= Term + 2
+        within: 6 failovers
         note: the candidate never asked for the vote
 
   # A refused trial leaves no trace. As a control, the same offer must elect the other node.
@@ -255,14 +261,20 @@ procedures:
     steps:
       - call: connect
         with: { one: one, other: other }
-      - fault: { network: { target: all, direction: outgoing, delay: 0.1 failovers } }
+      - fault: { network: { target: one, direction: outgoing, delay: 0.17 failovers } }
+        only-if: votes_at_once
         label: delayed
-      - start: { node: [one, other], expect: running }
+      - fault: { network: { target: all, direction: outgoing, delay: 0.1 failovers } }
+        unless: votes_at_once
+        label: delayed
+      - start: { node: other, expect: running }
+      - start: { node: one, expect: running }
       - wait: ready(other)
       # A split vote would cost a term.
       - timers: { nodes: other, elections: slow }
-        unless: pre_vote
+        only-if: votes_at_once
       - wait: leader_of({one, other}) != none
+        within: 1s 6 failovers
         note: no leader was elected in time
       - call: connect-nobody
       - heal: delayed
@@ -399,6 +411,7 @@ rules:
         with: { candidate_node: Late, voter: Voter }
       # So the voter has no entry from which it could have taken the term, and it votes without having asked the winner.
       - wait: role(Late) = leader
+        within: 4 failovers
         label: reached
         note: the winner's first append arrived before it could be taken back
       - if: Restored < Term
@@ -449,20 +462,26 @@ rules:
           - assert: term(One) = Before
             note: the request for a vote arrived before it could be taken back
           - kill: One
+      # The request to `Old` could not be sent yet, so that node is the voter.
       - call: elect-silently
-        with: { one: Old, other: One }
+        with: { one: One, other: Old }
       - let: *winner
         within: 1 failover
         note: the winner stepped down before it could be crashed
       - assert: Term = Before + 1
         note: the election took several terms
       - call: crash-voter
-      - call: start-voter
-        with: { voter: Voter }
+      # Both nodes have their connections before the second candidate stands.
       - call: bring-up
         with: { node: Late }
+      - wait: ready(Late)
+      - timers: { nodes: Late, elections: slow }
+      - call: start-voter
+        with: { voter: Voter }
+      - timers: { nodes: Late, elections: normal }
       - wait: role(Late) = leader
         unless: pre_vote
+        within: 4 failovers
         note: the winner's first append arrived before it could be taken back
       - wait: role(Late) = leader
         only-if: pre_vote
@@ -659,7 +678,7 @@ rules:
         do: [put: { at: Old, key: k, value: unique(), client: writer }]
       - get: { at: One, key: probe, client: first_reader }
       - get: { at: One, key: probe, client: second_reader }
-      - fault: { network: { target: all, direction: outgoing, delay: 0.07 failovers } }
+      - fault: { network: { target: Old, direction: outgoing, delay: 0.1 failovers } }
         label: delayed
       - put: { at: Old, key: k, value: unique(), client: writer, expect: ok }
         note: the leader did not acknowledge a write
@@ -678,7 +697,9 @@ rules:
         with: { node: Two }
       - wait: ready(Two)
         only-if: restarts
-      - fault: { disk-slow: { target: Two, sync: 0.1 failovers, limit: none } }
+      - fault: { network: { target: One, direction: outgoing, delay: 0.04 failovers } }
+        label: slow_link
+      - fault: { disk-slow: { target: Two, sync: 0.04 failovers, limit: none } }
         only-if: disks
         label: slow_disk
       - wait: role(One) = leader
@@ -734,9 +755,12 @@ rules:
         label: reached
       - resume: Old
         unless: leads_alone
+      - let: { Role: role(Old) }
       - wait: not pending(first_read) and not pending(second_read)
         within: 1 failover
         else: []
+      - assert: Role = leader
+        note: the old leader stepped down as soon as it ran again, so it may never have seen the reads
 
   waiter:
     says: A waiting write is matched by its term and its index.
@@ -862,13 +886,14 @@ rules:
     says: A follower refuses the appends of an older term.
     must: Compare the term of every request with your own first. If it is older, change nothing, and answer with your term.
     question: term-check-off
-    keys: [k]
+    keys: [k, tail]
     steps:
       - call: settle
       - let: *roles
       - call: connect
         with: { one: One, other: Two }
       - begin: { put: { at: Old, key: tail, value: unique(), timeout: 8 failovers } }
+        label: cut_off
       # CheckQuorum must not depose it.
       - timers: { nodes: Old, elections: slow }
       - call: write-k-at-successor
@@ -880,6 +905,12 @@ rules:
       - assert: role(Old) = leader
         label: reached
         note: the old leader had stepped down by itself
+      # Its append must arrive before it hears of the later term. TCP doubles its pause, so it sends again within the time of the cut.
+      - let: { Cut: elapsed(cut_off) }
+      - heal: Old -> Third
+        label: one_way
+      - wait: elapsed(one_way) >= Cut
+      - wait: 250ms
       - call: connect
         with: { one: Old, other: Third }
       - timers: { nodes: Old, elections: normal }
@@ -932,7 +963,7 @@ rules:
     must: Limit the leader's commit index to the last entry of its append. Your log may go on with entries of an earlier leader.
     question: follower-commit-cap
     keys: [k]
-    needs: [keeps, restarts]
+    needs: [commit, keeps, restarts]
     steps:
       - call: settle
       - let: *roles
@@ -951,18 +982,28 @@ rules:
       - kill: Old
       - call: write-k-at-successor
       - let: *successor
+      # A third leader begins within the tail, and has to go back from there.
+      - call: offer
+        with: { candidate_node: Third, voter: New }
+      - wait: role(Third) = leader
+        within: 6 failovers
+        note: no leader was elected in time
+      - timers: normal
+      - call: serve
+        with: { group: "{Third, New}" }
       - fault: { network: { target: Old, direction: outgoing, delay: 0.05 failovers } }
         label: delayed
       - heal: all
       - start: { node: Old, expect: running }
-      - wait: commit(Old) > 0 and commit(Old) < commit(New) and last_index(Old) = Tail
-        only-if: [commit, last_index]
+      - wait: ready(Old)
+      - let: { Restored: commit(Old) }
+      - wait: commit(Old) > Restored and last_index(Old) = Tail
+        only-if: last_index
         within: 2s 3 failovers
         else:
           - wait: 1ms
             label: no_effect
-            note: nothing was lost, but no append was seen to end before the conflict
-      - wait: ready(Old)
+            note: nothing was lost, but the leader's first append already reached the conflict
       - heal: delayed
       - call: settle
       - call: connect-nobody

@@ -143,6 +143,8 @@ impl Job<'_> {
         let needs_leader_change = failover::applies(args, self.loaded);
         let demands = if is_kept(args, self.loaded) {
             Demands::gate_of_kept_suite(needs_leader_change)
+        } else if *part == GatePart::Rule {
+            Demands::verdict()
         } else {
             Demands {
                 is_optional: matches!(part, GatePart::Optional(_)),

@@ -230,12 +230,11 @@ impl StepExecutor {
         actor: Option<NodeId>,
         mut snapshot: ClusterSnapshot,
     ) -> Done<AimedFault> {
-        // Links and clocks belong to the host, so they need no process. A drawn target still has to run.
-        let is_of_host = nemesis::faults::find(&used.fault)
-            .is_some_and(|kind| kind.traits.acts_on_links || (kind.needs)(&used.settings).clocks);
+        // Links belong to the host, so they need no process. A target that is drawn still has to run.
+        let acts_on_links = nemesis::traits::of(&used.fault).is_some_and(|traits| traits.acts_on_links);
         let target = Selector::read(&used.settings, self.processes.len());
-        if is_of_host && matches!(target, Ok(Selector::Named(_) | Selector::All)) {
-            snapshot.nodes.iter_mut().for_each(|node| node.process = ProcessState::Running);
+        if acts_on_links && matches!(target, Ok(Selector::Named(_) | Selector::All)) {
+            disregard_processes(&mut snapshot);
         }
         let random = &mut ChaCha12Rng::seed_from_u64(self.seed ^ ticket);
         let request =
@@ -427,6 +426,12 @@ impl StepExecutor {
         }
         while arming.join_next().await.is_some() {}
     }
+}
+
+/// Makes all nodes look free, also those that are down or paused.
+fn disregard_processes(snapshot: &mut ClusterSnapshot) {
+    snapshot.nodes.iter_mut().for_each(|node| node.process = ProcessState::Running);
+    snapshot.active.0.retain(|(_, target)| target.processes().is_empty());
 }
 
 /// The proof that a fault is in force.

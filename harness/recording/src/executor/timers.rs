@@ -8,7 +8,7 @@ use script::model::TimerSpeed;
 use stores::ids::list;
 use stores::system::{NodeId, Role};
 
-use super::{Done, StepExecutor};
+use super::{Done, StepExecutor, disregard_processes};
 
 impl StepExecutor {
     pub(super) async fn set_timers(
@@ -16,8 +16,10 @@ impl StepExecutor {
         ticket: u64,
         nodes: &[NodeId],
         speed: &TimerSpeed,
-        snapshot: ClusterSnapshot,
+        mut snapshot: ClusterSnapshot,
     ) -> Done {
+        // The clock belongs to the host.
+        disregard_processes(&mut snapshot);
         let mut changed = Vec::new();
         for node in nodes.iter().copied() {
             // No label of a user has a space.
@@ -27,7 +29,8 @@ impl StepExecutor {
                 (TimerSpeed::Slow(used) | TimerSpeed::SlowUnlessLeading(used), false) => {
                     let mut used = used.clone();
                     used.settings.0.insert("target".to_owned(), Param::Text(node.to_string()));
-                    self.begin_fault(label, self.aim(ticket, &used, None, snapshot.clone())?).await?;
+                    let aimed = self.aim(ticket, &used, None, snapshot.clone())?;
+                    self.begin_fault(label, aimed.overlapping()).await?;
                 }
                 (TimerSpeed::Normal, true) => drop(self.end_fault(&label).await?),
                 _ => continue,
