@@ -6,7 +6,7 @@ inputs:
   store:
     description: Your store file, or the name of a built-in store. Leave it out if your suites name their store.
   suites:
-    description: Files, folders or names of suites. Without this input, a hunt or a baseline, partition, kill and pause run.
+    description: Files, folders or names of suites. Without this input, a hunt or a baseline, the gate of `raftcheck run` runs.
   hunt:
     description: How long to search with random faults after the suites, such as 5m. A finding that accepted.txt lists does not fail the job.
   baseline:

@@ -37,3 +37,17 @@ matrix:
       - wipe: F
       - call: go-on-with
         with: { node: F }
+  - cell: first-node
+    situation:
+      en: The first node, which often founds the cluster, restarts with an empty disk
+      zh: 第一个节点（集群通常由它创建）带着空磁盘重启
+      fault-model: outside
+      size: 3+
+    steps:
+      - let: { F: first(majority(L)) }
+      - kill: F
+        label: fault
+      - wipe: F
+      - call: hold
+      - call: start-and-read
+        with: { node: F }

@@ -43,6 +43,7 @@ mod published;
 mod reactions;
 mod recovery;
 mod replay;
+mod rules;
 mod runs;
 mod shrink;
 mod side_by_side;

@@ -166,7 +166,7 @@ mod tests {
     fn a_test_case_is_called_the_same_whatever_its_seed() {
         let report = |first: u64| {
             let all = [judged("kill", first, "as-expected"), judged("kill", first + 1, "differs")];
-            text(&all, &[]).unwrap()
+            text(&all, &[], &[]).unwrap()
         };
         assert_eq!(names(&report(1)), ["kill", "kill #2"]);
         assert_eq!(names(&report(1)), names(&report(70)));
@@ -182,7 +182,7 @@ mod tests {
         let expected = judge::Expected::Holds;
         run.checks.push(judge::Check::new("linearizable", expected, verdict));
         let annotation = crate::ci::annotation(&run, None).unwrap();
-        for report in [annotation, text(&[run], &[]).unwrap()] {
+        for report in [annotation, text(&[run], &[], &[]).unwrap()] {
             assert!(report.len() < 8_000 && report.contains("was never written"), "{} bytes", report.len());
             assert!(report.contains("REPRODUCE WITH"));
         }
@@ -192,7 +192,7 @@ mod tests {
     fn what_could_not_be_run_is_in_the_report() {
         let missing = |exit, why: &str| NotRun { suite: "etcd".to_owned(), exit, why: why.to_owned() };
         let missing = [missing(Exit::Unavailable, "no etcd here"), missing(Exit::Harness, "no disk")];
-        let text = text(&[judged("kill", 1, "as-expected")], &missing).unwrap();
+        let text = text(&[judged("kill", 1, "as-expected")], &missing, &[]).unwrap();
         assert_eq!(names(&text), ["etcd", "etcd #2", "kill"]);
         assert!(text.contains("<skipped message=\"no etcd here\"/>"), "{text}");
         assert!(text.contains("<error message=\"no disk\"/>"), "{text}");

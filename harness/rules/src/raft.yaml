@@ -17,7 +17,7 @@ lacks:
   disks: this host cannot simulate a power failure. `raftcheck doctor` says what it needs
   keeps: "it restarts nodes, and the store file says `keeps: nothing`"
   requests: it needs 260 calls at once, and a client program takes a process for each. Describe `read` and `write` as requests
-  restarts: a node that restarts without a leader does not answer `ready`. Name a request that it answers at once
+  restarts: a node that restarts without a leader does not answer `ready`. If it answers another request at once, name that one
 
 # The sections of every scenario. A process may need seconds to start, whatever the failover time is.
 common: { attempts: 3, within: 8s 8 failovers, op-timeout: 1s 1 failover }

@@ -161,6 +161,11 @@ impl<'a> Task<'a> {
                 names.join(", ")
             )));
         };
+        if recorded.plan.suite.script.as_ref().is_some_and(|script| script.is_argument()) {
+            return Err(Failure::usage(
+                "this scenario cannot be shrunk, because its verdict rests on all of its steps\n  `raftcheck explain` shows its proof, and `raftcheck replay` repeats it",
+            ));
+        }
         options.to.iter().try_for_each(|file| crate::cli::can_write("--to", file))?;
         let recorded_faults = RecordedFaults::new(&recorded, violation)?;
         let store = Store::new(&recorded.plan.suite.system);

@@ -19,7 +19,7 @@ const DEFAULT_STORE: &str = "
 | `hunt`, `ask`, `up`, and `run` with built-in suites | the default store | the bundled store, with a note that names the store files of the folder |
 | `run` or `hunt` with a suite file | the store of that suite | the same |
 
-`run` without a suite is the gate for CI. It runs the kept suites, and then those of `partition`, `kill` and `pause` that fit the store.
+`run` without a suite is [the gate](gate.md) for CI.
 To test the bundled store in a project, name it as `raftkv`. For the answers about Raft with their explanations, run `ask` in another folder.
 ";
 

@@ -81,6 +81,8 @@ pub(super) struct Measurements<'a> {
     has_partitions: bool,
     /// The times by the size of the cluster, and by the suite's own fault. `Err` says why there is none.
     known: BTreeMap<(u16, Option<String>), Result<u64, String>>,
+    /// The times of measurements with a violation, by the size of the cluster. Another measurement would only repeat the proof.
+    violated: BTreeMap<u16, Result<u64, String>>,
 }
 
 impl<'a> Measurements<'a> {
@@ -91,7 +93,15 @@ impl<'a> Measurements<'a> {
             loaded.part == GatePart::Rule || faults.any(|used| used.fault == failover::ISOLATION)
         };
         let has_partitions = all.iter().any(cuts_links);
-        Self { args, seed, failed: Vec::new(), reporter, has_partitions, known: BTreeMap::new() }
+        Self {
+            args,
+            seed,
+            failed: Vec::new(),
+            reporter,
+            has_partitions,
+            known: BTreeMap::new(),
+            violated: BTreeMap::new(),
+        }
     }
 
     /// Fits the suites, each with its store's version, whose store does not state its failover.
@@ -119,11 +129,14 @@ impl<'a> Measurements<'a> {
     pub(super) fn failover(&mut self, loaded: &LoadedSuite, version: &str) -> Result<u64, String> {
         let nodes = loaded.suite.system.nodes;
         let key = (nodes, fallback(&loaded.suite).map(|used| used.fault.clone()));
-        if let Some(known) = self.known.get(&key) {
+        if let Some(known) = self.known.get(&key).or(self.violated.get(&nodes)) {
             return known.clone();
         }
-        let is_first = self.known.is_empty();
+        let (is_first, failed) = (self.known.is_empty(), self.failed.len());
         let measured = self.measure(&Job { loaded, version, seed: self.seed }, is_first);
+        if self.failed.len() > failed {
+            self.violated.insert(nodes, measured.clone());
+        }
         self.known.insert(key, measured.clone());
         measured
     }
@@ -137,7 +150,7 @@ impl<'a> Measurements<'a> {
     fn measure(&mut self, job: &Job<'_>, is_first: bool) -> Result<u64, String> {
         let args = self.args;
         let suite = Suite { name: failover::SUITE_NAME.to_owned(), ..job.loaded.suite.clone() };
-        let run = RunRequest {
+        let mut run = RunRequest {
             suite: &suite,
             demands: Demands::verdict(),
             after: After::Stop,
@@ -148,6 +161,10 @@ impl<'a> Measurements<'a> {
             Some(own) if !self.has_partitions => (own, None),
             own => (failover::sample::isolation(), own),
         };
+        if fallback.is_some() {
+            // On its own, this suite would be measured with its own fault.
+            run.command = run.command.replacen("raftcheck run", "raftcheck run partition", 1);
+        }
         let request = failover::Request {
             fault,
             fallback,

@@ -41,7 +41,7 @@ Examples:
 #[derive(Clone, Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 #[command(group = clap::ArgGroup::new("guest").multiple(true).args(["attach", "steps", "socket"])
-    .conflicts_with_all(["store", "store_option", "nodes", "spares", "set", "checks", "disks", "clocks", "stalls", "seed", "out", "save", "no_prompt", "junit"]))]
+    .conflicts_with_all(["store", "store_option", "nodes", "spares", "set", "checks", "disks", "clocks", "crash_points", "stalls", "seed", "out", "save", "no_prompt", "junit"]))]
 pub(super) struct Args {
     /// A store file, or the name of a built-in store [default: the store file with `default: true`, or else raftkv]
     #[arg(value_name = "FILE|NAME")]
@@ -67,6 +67,9 @@ pub(super) struct Args {
     /// Give each node its own clock, as the fault `clock` needs
     #[arg(long)]
     clocks: bool,
+    /// Watch the files of the nodes, as the fault `crash-at` needs
+    #[arg(long)]
+    crash_points: bool,
     /// Let steps hold single threads, as the fault `stall-thread` does
     #[arg(long)]
     stalls: bool,
@@ -133,7 +136,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     };
     let request = RunRequest {
         version: &version,
-        demands: Demands::verdict(),
+        demands: Demands { crash_points: args.crash_points, ..Demands::verdict() },
         ..RunRequest::new(&suite, &text, command_line(args), args.seed.unwrap_or_else(random_seed))
     };
     let reporter = args.output.reporter(1);
@@ -198,6 +201,9 @@ fn command_line(args: &Args) -> String {
     }
     if args.clocks {
         line += " --clocks";
+    }
+    if args.crash_points {
+        line += " --crash-points";
     }
     if args.stalls {
         line += " --stalls";

@@ -151,6 +151,7 @@ fn disk_faults() -> Vec<Vec<Twins>> {
 /// Raft alone does not survive these faults. The correct twin knows from its second disk what it has lost.
 fn damaged_files() -> Vec<Vec<Twins>> {
     let beside_the_leader = [
+        "amnesia-one-of-three/first-node",
         "amnesia-one-of-three/follower",
         "log-tail-truncated/follower",
         "restore-one-node-from-old-copy/follower",
@@ -194,7 +195,8 @@ fn clocks() -> Vec<Vec<Twins>> {
 }
 
 fn operations() -> Vec<Vec<Twins>> {
-    let joining = ["add-empty-server/voter", "replace-node-order/remove-then-add"];
+    let joining =
+        ["add-empty-server/voter", "replace-node-order/remove-then-add", "replace-node-order/first-node"];
     let campaigning = ["cloned-node-same-id/follower", "removed-server-disrupts/follower"];
     vec![
         bug(&joining, "failover", "ignores-new-members", Stalls),

@@ -133,6 +133,18 @@ fn a_violation_in_the_measurement_fails_the_run_and_is_not_saved() {
 }
 
 #[test]
+#[ignore = "slow: it runs two suites twice"]
+fn a_violation_in_the_measurement_counts_in_any_order_of_the_suites() {
+    for suites in ["kill partition", "partition kill"] {
+        let marks = Place::new();
+        let place = with_other_first_cluster(&marks, "BUGS=forgets");
+        let done = place.typed(&format!("run {suites} --store store.yaml --for 6s --out runs")).exits(1);
+        done.prints("FAIL failover-measurement").prints("2 of 3 runs as expected");
+        place.typed("summary runs").prints("2 of 3 runs as expected");
+    }
+}
+
+#[test]
 fn a_host_without_fuse_is_told_before_the_calibration() {
     const NOBODY: u32 = 65534;
     let is_fuse_public = fs::metadata("/dev/fuse").is_ok_and(|fuse| fuse.permissions().mode() & 0o006 != 0);

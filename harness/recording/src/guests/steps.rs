@@ -62,7 +62,9 @@ impl LiveSteps {
             Some(_) if !self.args.disks => {
                 "this step needs disks that can fail: start `raftcheck up` with --disks"
             }
-            _ if plan.strikes_at_files() => "crash points are watched only in a suite",
+            _ if plan.strikes_at_files() && !plan.demands.crash_points => {
+                "this step needs crash points: start `raftcheck up` with --crash-points"
+            }
             _ if crate::clocks(&plan.suite) == ClockSource::PerNode && !self.args.clocks => {
                 "this step needs a clock for each node: start `raftcheck up` with --clocks"
             }

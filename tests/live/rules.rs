@@ -1,0 +1,225 @@
+//! The gate and its rules: what makes a rule `held` or `broken`, what a gate says that it has not tested, and the steps for that.
+
+use std::fs;
+
+use serde_json::Value;
+use testkit::Case;
+
+use crate::support::twin::{LEADER, Twin, twin};
+use crate::support::{Done, Place, json, lacks_fuse};
+
+const BUNDLED: &str = include_str!("../../real-stores/mutants/bundled/store.yaml");
+const RULE: &str = "rule: { says: A write stays., must: Apply it., keys: [k] }";
+const REACHED: &str = "{ put: { key: k, value: 1, expect: ok }, label: reached }";
+
+/// A scenario on one node, without other clients.
+fn scenario(store: &Twin, keys: &str, steps: &[&str]) -> Place {
+    let place = store.place();
+    let head = "version: 1\nname: s\nsystem: { use: ./store.yaml, nodes: 1 }\nwithin: 60s\nop-timeout: 60s\nquiesce: 60s";
+    place.write("s.yaml", format!("{head}\n{keys}\nsteps: [{}]\n", steps.join(", ")));
+    place
+}
+
+fn flat(done: &Done) -> String {
+    Vec::from_iter(done.stdout.split_whitespace()).join(" ")
+}
+
+#[cases]
+fn a_rule_is() -> Vec<Case> {
+    let case = |name, bugs: &'static str, steps: &'static [&'static str], code, line: &'static str| {
+        Case::new(name, move || {
+            let done = scenario(&twin("register"), RULE, steps)
+                .typed(&format!("run s.yaml --set bugs={bugs}"))
+                .exits(code);
+            assert!(flat(&done).starts_with(line), "{done}");
+            assert_eq!(flat(&done).contains("Apply it."), line.starts_with("broken"), "{done}");
+        })
+    };
+    let another = "not tested s its scenario has met another violation";
+    vec![
+        case("held", "none", &[REACHED], 0, "held s A write stays."),
+        case("broken", "forgets:1", &[REACHED], 1, "broken s A write stays."),
+        case(
+            "not_named_for_another_key",
+            "forgets:1",
+            &["put: { key: other, value: 2 }", REACHED],
+            1,
+            another,
+        ),
+        case("not_named_before_its_situation", "forgets:1", &["put: { key: k, value: 1 }"], 1, another),
+        case(
+            "not_held_without_its_situation",
+            "none",
+            &["put: { key: k, value: 1 }"],
+            4,
+            "not tested s no step with the label",
+        ),
+        case(
+            "not_held_blindly",
+            "none",
+            &[REACHED, "{ wait: 1ms, label: no_effect, note: it is blind }"],
+            4,
+            "not tested s it is blind",
+        ),
+        case(
+            "not_held_after_a_miss",
+            "none",
+            &[REACHED, "{ assert: 1 = 2, note: it came late }"],
+            2,
+            "not tested s it came late",
+        ),
+    ]
+}
+
+#[test]
+fn a_step_states_a_violation_with_its_proof() {
+    let violation = "violation: { of: term-monotonic, says: N has forgotten V, proof: [seen] }";
+    let steps = [
+        "put: { key: k, value: 1 }",
+        "let: { N: n1, V: 7 }",
+        "{ assert: running(N), label: seen }",
+        violation,
+    ];
+    let place = scenario(&twin("register"), "", &steps);
+    place
+        .typed("run s.yaml --out runs")
+        .exits(1)
+        .prints("term-monotonic: VIOLATED")
+        .prints("n1 has forgotten 7")
+        .prints("running(n1) is true");
+    place.typed("check runs/s/latest").exits(1);
+    place.typed("shrink runs/s/latest").exits(64).complains("rests on all of its steps");
+
+    let never = format!("{{ if: 1 = 2, then: [{violation}] }}");
+    scenario(&twin("register"), "", &[steps[0], steps[1], steps[2], &never]).typed("run s.yaml").exits(0);
+}
+
+#[test]
+fn a_missed_scenario_gets_its_attempts_and_only_the_last_one_stays() {
+    let place = scenario(&twin("register"), "attempts: 3", &["assert: 1 = 2"]);
+    let done = place.typed("run s.yaml --format jsonl --out runs").exits(2);
+    assert_eq!(done.stdout.matches("was missed").count(), 3, "{done}");
+    assert_eq!(place.runs().len(), 1);
+}
+
+#[test]
+fn a_node_that_is_down_can_get_a_bad_link_and_slow_timers() {
+    let steps = [
+        REACHED,
+        "kill: n1",
+        "{ fault: { network: { target: n1, links: clients, delay: 5ms } }, label: slow }",
+        "timers: slow",
+        "timers: slow",
+        "timers: normal",
+        "start: { node: n1, expect: running }",
+        "wait: ready(n1)",
+    ];
+    scenario(&twin("register"), "", &steps)
+        .typed("run s.yaml")
+        .exits(0)
+        .prints("(clock 1, kill 1, network 1)");
+}
+
+fn single_node() -> Place {
+    let store = twin("register").functions(&["read", "write", "add", "members"]);
+    store.store("  limits: { rate: 50/s, clients: 2, op-timeout: 5s }\nnodes: 1\nrecovery: 30s").place()
+}
+
+const GATE: &str = "run --store store.yaml --for 5s --jobs 2 --out runs";
+
+#[test]
+fn a_green_gate_lists_its_gaps_in_every_format() {
+    let place = single_node();
+    let done = place.typed(&format!("{GATE} --format json --junit junit.xml")).exits(0);
+    let document: Value = serde_json::from_str(&done.stdout).unwrap();
+    let names = |list: &Value, key| {
+        Vec::from_iter(list.as_array().unwrap().iter().map(|item| item[key].as_str().unwrap().to_owned()))
+    };
+    assert!(names(&document["runs"], "suite").contains(&"kill/set".to_owned()), "{done}");
+    assert_eq!(document["gate"]["nodes"], serde_json::json!([1]));
+    assert_eq!(json(&place.out().join("gate.json"))["not_tested"], document["gate"]["not_tested"]);
+
+    let gaps = names(&document["gate"]["not_tested"], "what");
+    assert!(["rule vote", "suite partition"].iter().all(|gap| gaps.contains(&gap.to_string())), "{gaps:?}");
+    let junit = fs::read_to_string(place.path().join("junit.xml")).unwrap();
+    assert_eq!(junit.matches("<skipped").count(), gaps.len(), "{junit}");
+    let summary = place
+        .typed("summary runs")
+        .prints("raftcheck: PASS")
+        .prints("all rules: the scenarios need three nodes");
+    assert!(gaps.iter().all(|gap| gap.starts_with("rule ") || summary.stdout.contains(gap)), "{summary}");
+}
+
+#[test]
+#[ignore = "slow: it is a second gate"]
+fn the_gate_catches_a_store_that_never_syncs() {
+    if !lacks_fuse("a power failure") {
+        let place = single_node();
+        place.typed("run kill pause --store store.yaml --for 5s --jobs 2 --set bugs=never-syncs").exits(0);
+        place.typed(&format!("{GATE} --set bugs=never-syncs")).exits(1).prints("FAIL disk");
+    }
+}
+
+#[test]
+fn rules_of_which_none_can_run_are_no_pass() {
+    single_node()
+        .typed("run rules --store store.yaml")
+        .exits(4)
+        .prints("not tested  vote")
+        .prints("nothing was tested");
+}
+
+#[test]
+#[ignore = "slow: elections take seconds"]
+fn any_store_can_have_its_leader_chosen() {
+    let steps = [
+        "wait: write",
+        "timers: manual",
+        "elect: n2",
+        "wait: write",
+        "elect: { node: n3, first-append: lost }",
+    ];
+    let store = twin("register").nodes(3).habits("failover+shares-log").store(LEADER).store("failover: 3s");
+    store.steps(&steps).run().exits(0);
+}
+
+fn bundled(line: &str) -> Done {
+    let place = Place::new();
+    place.write(
+        "store.yaml",
+        BUNDLED.replace("default: raftcheck", concat!("default: ", env!("CARGO_BIN_EXE_raftcheck"))),
+    );
+    place.typed(&format!("run rules --store store.yaml {line}"))
+}
+
+#[test]
+#[ignore = "slow: the scenarios need a quiet host"]
+fn each_scenario_catches_the_store_that_breaks_its_rule() {
+    for (rule, bug) in [
+        ("term", "persist_term=memory"),
+        ("vote", "persist_vote=memory"),
+        ("longer-log", "vote_compare=term_only"),
+        ("later-term", "vote_compare=index_only"),
+        ("follower-sync", "fsync=never"),
+        ("leader-sync", "leader_counts_self=immediately"),
+        ("figure-8", "commit_only_current_term=false"),
+        ("no-op", "read_index_requires_current_term_commit=false"),
+        ("deposed", "read_index_confirm=none"),
+        ("match-index", "match_from=next_index"),
+        ("old-term", "term_check=false"),
+        ("log-matching", "consistency_check=false"),
+        ("follower-commit", "follower_commit_cap=own_last"),
+        ("snapshot", "snapshot_write=in_place"),
+    ] {
+        let done = bundled(&format!("--cell {rule} --set bug={bug}"));
+        done.exits(1).prints(&format!("broken      {rule}")).prints("raftcheck ask");
+    }
+}
+
+#[test]
+#[ignore = "slow: it runs all scenarios twice"]
+fn no_scenario_accuses_a_correct_store() {
+    for settings in ["--set guards=off", "--set guards=on --set pre-vote=full"] {
+        bundled(settings).exits(0).prints("held        log-matching");
+    }
+}
