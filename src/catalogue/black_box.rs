@@ -183,7 +183,10 @@ impl BlackBoxIndex {
         }
         if let Some(role) = role.filter(|_| !self.both_roles.iter().any(|name| name == scenario)) {
             let wanted = Some(role).filter(|role| rows.iter().any(|row| row.situation.role == Some(*role)));
-            rows.retain(|row| row.situation.role == wanted);
+            // Beside rows with roles, one that hits a single node chooses it in another way, and need not hit this role.
+            let has_roles = rows.iter().any(|row| row.situation.role.is_some());
+            let misses_role = |row: &Row| has_roles && wanted.is_none() && row.situation.hits == Hits::One;
+            rows.retain(|row| row.situation.role == wanted && !misses_role(row));
             if rows.is_empty() {
                 return Err(Mismatch::Role(role));
             }

@@ -46,6 +46,11 @@ pub(super) fn is_meant(word: &std::path::Path) -> bool {
     !word.exists() && word.to_str().and_then(find).is_some()
 }
 
+/// Whether a word of the command line stands for the rules. A file or folder of that name comes first.
+pub(super) fn means_rules(word: &std::path::Path) -> bool {
+    word == rules::NAME && !word.exists()
+}
+
 /// Whether a store can run the built-in suite of this name.
 pub(super) fn fits(
     name: &str,

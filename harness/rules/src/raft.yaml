@@ -93,14 +93,17 @@ procedures:
   serve:
     takes: [group]
     steps:
-      - repeat: 30
-        until: acked(probe)
-        note: no leader acknowledged a write
+      - wait: 1ms
+        label: awaiting_write
+      - repeat: 100
+        until: acked(probe) or (elapsed(awaiting_write) >= 8s and elapsed(awaiting_write) >= 8 failovers)
         do:
           - put: { at: leader_of(group), key: probe, value: unique(), client: writer, as: probe }
             note: no leader was elected in time
           - if: not acked(probe)
             then: [wait: 0.3 failovers]
+      - assert: acked(probe)
+        note: no leader acknowledged a write in time
 
   settle:
     steps:

@@ -6,7 +6,7 @@ use report::terminal::note;
 use suite::Replaced;
 use util::exit::Failure;
 
-use super::{Args, rules};
+use super::Args;
 use crate::cli::{builtin_suites, default_store, stores};
 
 /// The suites of `raftcheck run` without arguments. The rules come before them, and the optional suites after them.
@@ -19,7 +19,7 @@ pub(super) fn apply(mut args: Args) -> Result<Args, Failure> {
         args.store = Some(store);
         args.is_gate = true;
     } else if args.store.is_none()
-        && args.paths.iter().all(|path| builtin_suites::is_meant(path) || rules::is_meant(path))
+        && args.paths.iter().all(|path| builtin_suites::is_meant(path) || builtin_suites::means_rules(path))
     {
         let names = Vec::from_iter(args.paths.iter().map(|path| path.display().to_string()));
         args.store = default_store::instead_of_bundled(&format!("run {} --store", names.join(" ")))?;

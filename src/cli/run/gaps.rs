@@ -91,7 +91,10 @@ fn add_other_faults(report: &mut GateReport, store: &StoreFacts) {
     for action in store.actions() {
         report.add_gap(format!("`{}`", action.name), HUNT);
     }
-    report.add_gap("a node that has lost its disk", "`raftcheck ask amnesia-one-of-three` tests this");
+    report.add_gap(
+        "a node that has lost its disk",
+        "`raftcheck ask what if a node restarts with an empty disk` tests this",
+    );
 }
 
 /// Replaces the report of the last command in the `--out` folder.

@@ -285,7 +285,8 @@ fn with_suites_after_dashes(mut args: Args) -> Args {
 /// The suites and cells that are asked for, if the other arguments fit them.
 fn wanted(args: &Args, rules: Option<&mut Rules>) -> Result<Vec<LoadedSuite>, Failure> {
     let replaced = Replaced { workload: args.workload.as_deref(), nodes: args.nodes, ..Replaced::default() };
-    let files = Vec::from_iter(args.paths.iter().filter(|path| !rules::is_meant(path)).cloned());
+    let files =
+        Vec::from_iter(args.paths.iter().filter(|path| !super::builtin_suites::means_rules(path)).cloned());
     let mut loaded = sources::load(&sources::of(&files)?, &args.set, args.store.as_deref(), replaced)?;
     loaded.extend(optional::suites(args, &loaded)?);
     let names = rules.as_ref().map(|_| ::rules::names()).into_iter().flatten().collect();

@@ -2,8 +2,6 @@
 //!
 //! Invariant: every rule that the command asks for either runs, or is reported as not tested with a reason.
 
-use std::path::Path;
-
 use judge::{Check, RuleVerdict, clause};
 use report::terminal;
 use rules::{Checklist, Habits, Scenario, Unfit};
@@ -18,11 +16,6 @@ use super::{Args, Job, jobs};
 use crate::cli::{builtin_suites, failure, stores};
 use crate::interrupt::{self, runner};
 
-/// Whether a word of the command line stands for the rules. A file or folder of that name comes first.
-pub(super) fn is_meant(word: &Path) -> bool {
-    word == Path::new(rules::NAME) && !word.exists()
-}
-
 pub(super) struct Rules {
     checklist: Checklist,
     untested: Vec<RuleVerdict>,
@@ -31,7 +24,7 @@ pub(super) struct Rules {
 impl Rules {
     /// `None` unless the command runs the rules.
     pub(super) fn of(args: &Args) -> Result<Option<Self>, Failure> {
-        if !args.is_gate && !args.paths.iter().any(|path| is_meant(path)) {
+        if !args.is_gate && !args.paths.iter().any(|path| builtin_suites::means_rules(path)) {
             return Ok(None);
         }
         let store = args.store.as_ref().map(|path| path.display().to_string());

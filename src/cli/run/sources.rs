@@ -83,7 +83,7 @@ pub(in crate::cli) fn of(paths: &[PathBuf]) -> Result<Vec<Source>, Failure> {
 pub(super) fn names_suites(word: &Path) -> bool {
     word.is_dir()
         || suite::is_suite(word)
-        || super::rules::is_meant(word)
+        || builtin_suites::means_rules(word)
         || word.to_str().and_then(builtin_suites::find).is_some()
 }
 

@@ -235,18 +235,7 @@ impl ActionResolver<'_> {
                 let links = links.filter(|link| touches(link.from) || touches(link.to)).collect();
                 Action::Heal { links: Some(links) }
             }
-            Verb::Fault { used, bound } => {
-                let mut used = used.clone();
-                for (setting, text) in bound {
-                    let node = Param::Text(self.node(text)?.to_string());
-                    used.settings.0.insert(setting.clone(), node);
-                }
-                let actor = match self.context.bindings.get(ACTOR) {
-                    Some(ExprValue::Node(node)) => Some(*node),
-                    _ => None,
-                };
-                Action::Fault { label: self.label.unwrap_or_default().to_owned(), used, actor }
-            }
+            Verb::Fault { used, bound } => self.fault(used, bound)?,
             Verb::Timers { nodes, speed } => {
                 Action::Timers { nodes: self.nodes(nodes)?, speed: speed.clone() }
             }
@@ -267,6 +256,19 @@ impl ActionResolver<'_> {
             Verb::Edit { nodes, edit } => Action::Edit { nodes: self.nodes(nodes)?, edit: self.edit(edit)? },
             _ => return None,
         })
+    }
+
+    fn fault(&self, used: &FaultUse, bound: &[(String, Text)]) -> Option<Action> {
+        let mut used = used.clone();
+        for (setting, text) in bound {
+            let node = Param::Text(self.node(text)?.to_string());
+            used.settings.0.insert(setting.clone(), node);
+        }
+        let actor = match self.context.bindings.get(ACTOR) {
+            Some(ExprValue::Node(node)) => Some(*node),
+            _ => None,
+        };
+        Some(Action::Fault { label: self.label.unwrap_or_default().to_owned(), used, actor })
     }
 
     fn start(&self, used: &StartUse) -> Option<StartAs> {

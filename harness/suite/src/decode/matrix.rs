@@ -31,11 +31,11 @@ const SECTIONS: [&str; 14] = [
     "within",
     "op-timeout",
     "finish",
-    "attempts",
-    "rule",
     "quiesce",
     "checks",
     "thresholds",
+    "attempts",
+    "rule",
 ];
 
 /// A cell, and the suite that it makes.
