@@ -117,7 +117,7 @@ fn a_node_that_is_down_can_get_a_bad_link_and_slow_timers() {
     scenario(&twin("register"), "", &steps)
         .typed("run s.yaml")
         .exits(0)
-        .prints("(clock 1, kill 1, network 1)");
+        .prints("1 fault installed (kill), 2 without any effect");
 }
 
 fn single_node() -> Place {

@@ -93,8 +93,14 @@ impl GateReport {
         text
     }
 
-    /// The gaps as a paragraph, with one line for each reason. It is empty if there is none.
+    /// The gaps as a paragraph. It is empty if there is none.
     pub fn gaps(&self) -> String {
+        let lines = String::from_iter(self.gap_lines().iter().map(|line| format!("  {line}\n")));
+        if lines.is_empty() { lines } else { format!("Not tested:\n{lines}") }
+    }
+
+    /// One line for each reason.
+    pub fn gap_lines(&self) -> Vec<String> {
         let mut lines: Vec<(Vec<&str>, &str)> = Vec::new();
         for Gap { what, why } in &self.not_tested {
             match lines.iter_mut().find(|(_, known)| known == why) {
@@ -105,13 +111,9 @@ impl GateReport {
         let line = |(names, why): &(Vec<&str>, &str)| {
             let is_every_rule = names.len() > 1 && names.iter().copied().eq(self.rules.iter().map(gap_name));
             let names = if is_every_rule { "all rules".to_owned() } else { names.join(", ") };
-            format!("  {}: {}\n", visible(&names), visible(why))
+            format!("{}: {}", visible(&names), visible(why))
         };
-        if lines.is_empty() {
-            String::new()
-        } else {
-            format!("Not tested:\n{}", String::from_iter(lines.iter().map(line)))
-        }
+        lines.iter().map(line).collect()
     }
 }
 

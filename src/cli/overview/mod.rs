@@ -146,7 +146,7 @@ fn write(folder: &Path, results: Results) -> io::Result<PathBuf> {
 
 fn of(folder: &Path, results: Results) -> Overview {
     let part_note = results.part_note();
-    let Results { mut runs, hunts, left_out, record, answers, .. } = results;
+    let Results { mut runs, hunts, left_out, record, answers, gate, .. } = results;
     let mut parts = hunts::parts(folder, hunts, &record, &mut runs);
     let mut counts = Vec::from_iter((!parts.is_empty()).then(|| counted(parts.len() as u64, "hunts")));
     let findings: usize = parts.iter().map(|part| part.findings.len()).sum();
@@ -155,6 +155,7 @@ fn of(folder: &Path, results: Results) -> Overview {
     }
     if runs.iter().any(|run| !run.is_earlier) {
         let mut part = runs::part(folder, &runs);
+        part.notes.extend(gate.gap_lines().iter().map(|line| format!("Not tested: {line}")));
         let is_listed = |id: &str| {
             parts
                 .iter()

@@ -178,7 +178,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let mut measurements = Measurements::new(args, &loaded, first, reporter.as_ref());
     measurements.fit(&mut ready);
     let untested = rules.map(|rules| rules.fit(&mut ready, &mut measurements)).unwrap_or_default();
-    untested.iter().for_each(|rule| reporter.left_out(rule));
+    untested.iter().filter(|_| !interrupt::interrupted()).for_each(|rule| reporter.left_out(rule));
     let jobs = jobs::of(&ready, first, &share);
     if jobs.is_empty() && not_run.is_empty() && untested.is_empty() {
         terminal::note("note: there are more parts than runs, so this part has nothing to do");
@@ -191,6 +191,10 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let reviews = kept::retest(args, &ready, &mut judged, reporter.as_ref());
     kept::print(&reviews, args.output.format);
     let kept = left_out.map(|left_out| tally(args, &loaded, &judged, left_out)).unwrap_or_default();
+    let gate = gaps::report(args, &loaded, untested, &judged);
+    if args.part.is_none() {
+        gaps::save(&args.out, &gate);
+    }
     if jobs.len() > 1 {
         super::overview::announce(&args.out);
     }
@@ -198,10 +202,6 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         terminal::note(&format!("error: {}", failure.why));
     }
     not_run.extend(failures);
-    let gate = gaps::report(args, &loaded, untested, &judged);
-    if args.part.is_none() {
-        gaps::save(&args.out, &gate);
-    }
     Ok(conclude(args, Outcome { judged, not_run, kept, gate }, reporter.as_ref(), part_file.as_ref()))
 }
 
