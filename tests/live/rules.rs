@@ -64,7 +64,7 @@ fn a_rule_is() -> Vec<Case> {
         case(
             "not_held_after_a_miss",
             "none",
-            &[REACHED, "{ assert: 1 = 2, note: it came late }"],
+            &[REACHED, "{ assert: 1 = 2, note: it is in time, missed: it came late }"],
             2,
             "not tested s it came late",
         ),

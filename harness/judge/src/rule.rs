@@ -5,7 +5,7 @@
 
 use checker::history::Recording;
 use checker::verdict::{Evidence, Verdict};
-use rundir::{PointRecord, Stage, StepRecord, StepStatus};
+use rundir::{PointName, PointRecord, Stage, StepRecord, StepStatus};
 use script::rule::{NO_EFFECT, REACHED, Rule};
 use serde::{Deserialize, Serialize};
 use suite::Suite;
@@ -105,15 +105,10 @@ fn shows_breach(check: &Check, rule: &Rule, history: &Recording) -> bool {
 
 /// The log is the file that is changed most often. A rewrite of it renames a file whose name begins with that of the log.
 fn has_cut_log(points: &[PointRecord]) -> bool {
-    let running = || {
-        let of_run = points.iter().filter(|point| point.stage == Stage::Run);
-        of_run.filter_map(|point| {
-            let mut words = point.point.split(' ');
-            Some((words.next()?, words.next()?, point.passes))
-        })
-    };
-    let Some((_, log, _)) = running().max_by_key(|(_, _, passes)| *passes) else { return false };
-    running().any(|(operation, file, _)| {
-        matches!(operation, "remove" | "rename" | "truncate") && file.starts_with(log)
+    let running = || points.iter().filter(|point| point.stage == Stage::Run);
+    let Some(busiest) = running().max_by_key(|point| point.passes) else { return false };
+    let log = PointName::of(&busiest.point).path;
+    running().map(|point| PointName::of(&point.point)).any(|PointName { operation, path, .. }| {
+        matches!(operation, "remove" | "rename" | "truncate") && path.starts_with(log)
     })
 }

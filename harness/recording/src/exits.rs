@@ -30,8 +30,8 @@ const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 pub(super) enum ExpectedExit {
     /// As long as it has not answered: the step with this ticket started it, and it may refuse.
     Started(u64),
-    /// As long as it has not answered, after a step that did not wait for that.
-    BeforeAnswer,
+    /// As long as it has not answered, after a step that did not wait for that. This many processes of the cluster had ended by then.
+    BeforeAnswer(u64),
     /// At any time.
     Always,
     /// At any time, because a step has removed it from the cluster.
@@ -41,7 +41,7 @@ pub(super) enum ExpectedExit {
 impl From<ExpectedExit> for AllowedExit {
     fn from(expected: ExpectedExit) -> Self {
         match expected {
-            ExpectedExit::Started(_) | ExpectedExit::BeforeAnswer => Self::AtStart,
+            ExpectedExit::Started(_) | ExpectedExit::BeforeAnswer(_) => Self::AtStart,
             ExpectedExit::Always => Self::Always,
             ExpectedExit::Removed => Self::AfterRemoval,
         }
@@ -118,11 +118,10 @@ impl Exits {
         if exited.was_killed_after_sigterm {
             self.first_kill_after_sigterm.get_or_insert(now);
         }
-        let applies =
-            |when: &ExpectedExit| *when != ExpectedExit::BeforeAnswer || exited.answered == Answered::Never;
+        let allowed = self.take_allowance(&exited);
         let facts = ExitFacts {
             asked: exited.asked,
-            allowed: self.expected.get(&node).copied().filter(applies).map(AllowedExit::from),
+            allowed,
             had_disk_error: exited.disk_errors > 0,
             was_limited: exited.limits.may_crash_node(),
             was_damaged: self.cluster.is_damaged(node),
@@ -144,6 +143,16 @@ impl Exits {
         }
         self.noted.push(exit);
         facts
+    }
+
+    /// A start that does not wait excuses only its own process. The report of an earlier one may come after it.
+    fn take_allowance(&mut self, exited: &NodeExited) -> Option<AllowedExit> {
+        let when = *self.expected.get(&exited.node)?;
+        let ExpectedExit::BeforeAnswer(ended) = when else { return Some(when.into()) };
+        if self.counts.values().sum::<u64>() > ended {
+            self.expected.remove(&exited.node);
+        }
+        (exited.answered == Answered::Never).then(|| when.into())
     }
 
     /// Reports a crash, which may end the run early. A node may also exit on purpose when it learns that the store has removed it,

@@ -242,7 +242,7 @@ fn excused(ticket: u64, action: &Action, cluster: &Cluster) -> (ExpectedExit, Ve
             (ExpectedExit::Removed, orders.iter().filter_map(|(_, order)| removed(order)).collect())
         }
         Action::Start { nodes, expect: StartExpect::Running, .. } => {
-            (ExpectedExit::BeforeAnswer, nodes.clone())
+            (ExpectedExit::BeforeAnswer(cluster.ended() as u64), nodes.clone())
         }
         Action::Start { nodes, .. } => (ExpectedExit::Started(ticket), nodes.clone()),
         // A node may notice damaged or lost data late.

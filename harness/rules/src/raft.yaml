@@ -3,7 +3,6 @@
 # * `N failovers` is a multiple of the store's failover time.
 # * A step with `only-if` stays if the store has all of those habits, and one with `unless` if it has none of them.
 # * A rule with `needs` is not tested on a store that lacks one of those habits.
-# * The `note` of a step that can be missed is the reason why the rule was then not tested.
 #
 # Three techniques do the work. A voter with slow timers still votes, but does not stand, so it chooses the winner. A cut drops the
 # frames that are being delayed, so it takes a message back. And a restart leaves no old request that could decide an election.
@@ -12,8 +11,8 @@
 
 # The habits that a rule may need, each with what to say if the store lacks it.
 lacks:
-  term: add `term` under `status` to the store file, from a request and not from a command
-  commit: add `commit` under `status` to the store file, from a request and not from a command
+  term: if the store is built on Raft, add `term` under `status` to its file, from a request and not from a command
+  commit: if the store is built on Raft, add `commit` under `status` to its file, from a request and not from a command
   disks: this host cannot simulate a power failure. `raftcheck doctor` says what it needs
   keeps: "it restarts nodes, and the store file says `keeps: nothing`"
   requests: it needs 260 calls at once, and a client program takes a process for each. Describe `read` and `write` as requests
@@ -99,11 +98,11 @@ procedures:
         until: acked(probe) or (elapsed(awaiting_write) >= 8s and elapsed(awaiting_write) >= 8 failovers)
         do:
           - put: { at: leader_of(group), key: probe, value: unique(), client: writer, as: probe }
-            note: no leader was elected in time
+            missed: no leader was elected in time
           - if: not acked(probe)
             then: [wait: 0.3 failovers]
       - assert: acked(probe)
-        note: no leader acknowledged a write in time
+        missed: no leader acknowledged a write in time
 
   settle:
     steps:
@@ -111,7 +110,7 @@ procedures:
         with: { group: nodes() }
       - wait: commit(n1) = commit(n2) and commit(n2) = commit(n3)
         only-if: commit
-        note: the nodes never reported the same `commit`
+        missed: the nodes never reported the same `commit`
       - wait: 0.5 failovers
         unless: commit
 
@@ -120,7 +119,7 @@ procedures:
     takes: [at, follower]
     steps:
       - put: { at: at, key: k, value: unique(), client: writer, expect: ok }
-        note: the leader did not acknowledge a write
+        missed: the leader did not acknowledge a write
       - wait: commit(follower) >= commit(at)
         only-if: commit
         within: 1 failover
@@ -134,7 +133,7 @@ procedures:
         do: [begin: { put: { at: at, key: tail, value: unique(), timeout: 2 failovers }, as: tail }]
       - wait: 0.25 failovers
       - assert: not failed(tail)
-        note: the leader refused writes as soon as it was cut off
+        missed: the leader refused writes as soon as it was cut off
 
   # Lets only `candidate` ask `voter` for its vote.
   offer:
@@ -170,7 +169,7 @@ procedures:
     steps:
       - start: { node: voter, expect: running }
       - wait: ready(voter)
-        note: a node did not answer after its restart
+        missed: a node did not answer after its restart
       # It may have promised a lease before its restart.
       - wait: 1.2 failovers
         unless: votes_at_once
@@ -196,30 +195,10 @@ procedures:
       - call: await-refusal
         only-if: term
         unless: pre_vote
-      - wait: leader_of({behind, ahead}) != none
-        only-if: pre_vote
-        within: 4 failovers
-        else: []
-      - wait: leader_of({behind, ahead}) != none
+      - call: await-silent-refusal
+        only-if: [term, pre_vote]
+      - call: await-silent-refusal
         unless: term
-        within: 4 failovers
-        else: []
-      - wait: leader_of({behind, ahead}) != none
-        within: 20ms
-        then:
-          - assert: leader_of({behind, ahead}) = behind
-            note: the voter stood for election first
-            label: reached
-          - wait: 1ms
-            label: no_effect
-            note: the node with the older log won and lost nothing, so the store does not elect as Raft does
-        else:
-          - call: confirm-refusal
-            only-if: pre_vote
-          - call: confirm-refusal
-            unless: term
-          - wait: 1ms
-            label: reached
       - call: read-k-at
         with: { one: behind, other: ahead }
 
@@ -229,15 +208,34 @@ procedures:
       - let: { Term: term(ahead) }
       - wait: leader_of({behind, ahead}) != none or term(ahead) >= Term + 2
         within: 6 failovers
-        note: the candidate never asked for the vote
+        missed: the candidate never asked for the vote
+      - if: role(behind) = leader or role(ahead) = leader
+        then: [call: accept-winner]
+        else:
+          - wait: 1ms
+            label: reached
 
   # A refused trial leaves no trace. As a control, the same offer must elect the other node.
-  confirm-refusal:
+  await-silent-refusal:
     steps:
-      - call: offer
-        with: { candidate_node: ahead, voter: behind }
-      - wait: role(ahead) = leader
-        note: the offer that should succeed elected nobody either
+      - wait: leader_of({behind, ahead}) != none
+        within: 4 failovers
+        then: [call: accept-winner]
+        else:
+          - call: offer
+            with: { candidate_node: ahead, voter: behind }
+          - wait: role(ahead) = leader
+            label: reached
+            missed: the offer that should succeed elected nobody either
+
+  accept-winner:
+    steps:
+      - assert: leader_of({behind, ahead}) = behind
+        label: reached
+        missed: the voter stood for election first
+      - wait: 1ms
+        label: no_effect
+        note: the node with the older log won, so the store does not elect as Raft does
 
   # Lets these two nodes go on alone, and reads the key `k` there.
   read-k-at:
@@ -250,9 +248,13 @@ procedures:
         with: { node: one }
       - call: bring-up
         with: { node: other }
+      - wait: exited(one) or exited(other) or leader_of({one, other}) != none
+        missed: no leader was elected in time
+      - assert: running(one) and running(other)
+        missed: a node exited after its restart. Its log says why
       - repeat: 3
         until: acked(answer)
-        note: the last read got no answer
+        missed: the last read got no answer
         do:
           - call: serve
             with: { group: "{one, other}" }
@@ -278,7 +280,7 @@ procedures:
         only-if: votes_at_once
       - wait: leader_of({one, other}) != none
         within: 1s 6 failovers
-        note: no leader was elected in time
+        missed: no leader was elected in time
       - call: connect-nobody
       - heal: delayed
 
@@ -287,7 +289,7 @@ procedures:
     steps:
       - assert: role(Winner) = leader and term(Winner) = Term and term(Voter) = Term
         label: elected
-        note: the voter had left the term before it could be crashed
+        missed: the voter had left the term before it could be crashed
       - power-loss: Voter
         only-if: disks
       - kill: Voter
@@ -314,7 +316,7 @@ procedures:
         within: 0.4 failovers
         else: []
       - assert: not failed(unsynced)
-        note: the leader refused the write
+        missed: the leader refused the write
       - power-loss: holder
         label: reached
       - call: connect-nobody
@@ -349,7 +351,7 @@ procedures:
         with: { candidate_node: Old, voter: voter_node }
       - wait: role(Old) = leader
         label: reached
-        note: the node that had caught up was not elected
+        missed: the node that had caught up was not elected
       - call: read-k-at
         with: { one: Old, other: voter_node }
 
@@ -360,7 +362,7 @@ procedures:
         only-if: takes_snapshots
         then: [snapshot: { node: One, expect: any }]
       - wait: exited(One)
-        note: the follower took no further snapshot
+        missed: the follower took no further snapshot
       - kill: Old
         label: reached
       - heal: point
@@ -399,11 +401,11 @@ rules:
         with: { one: Old, other: One }
       - let: &winner { Winner: "leader_of(others(Late))", Voter: "first(others({Winner, Late}))", Term: term(Winner) }
         within: 1 failover
-        note: the winner stepped down before it could be crashed
+        missed: the winner stepped down before it could be crashed
       - call: crash-voter
       - start: { node: Voter, expect: running }
       - wait: ready(Voter)
-        note: a node did not answer after its restart
+        missed: a node did not answer after its restart
       - timers: { nodes: Voter, elections: slow }
       - wait: term(Voter) >= Term
         within: 0.5 failovers
@@ -416,7 +418,7 @@ rules:
       - wait: role(Late) = leader
         within: 4 failovers
         label: reached
-        note: the winner's first append arrived before it could be taken back
+        missed: the winner's first append arrived before it could be taken back
       - if: Restored < Term
         then:
           # A server whose Raft has not begun reports 0.
@@ -455,7 +457,7 @@ rules:
             label: trial
           - start: { node: [One, Late], expect: running }
           - wait: term(One) > Before or term(Late) > Before
-            note: no node stood for election
+            missed: no node stood for election
           - call: connect-nobody
           - if: term(One) > Before
             then:
@@ -463,29 +465,42 @@ rules:
           - timers: { nodes: Late, elections: slow }
           - heal: trial
           - assert: term(One) = Before
-            note: the request for a vote arrived before it could be taken back
+            missed: the request for a vote arrived before it could be taken back
           - kill: One
       # The request to `Old` could not be sent yet, so that node is the voter.
       - call: elect-silently
         with: { one: One, other: Old }
       - let: *winner
         within: 1 failover
-        note: the winner stepped down before it could be crashed
+        missed: the winner stepped down before it could be crashed
       - assert: Term = Before + 1
-        note: the election took several terms
+        missed: the election took several terms
       - call: crash-voter
       # Both nodes have their connections before the second candidate stands.
       - call: bring-up
         with: { node: Late }
       - wait: ready(Late)
       - timers: { nodes: Late, elections: slow }
-      - call: start-voter
-        with: { voter: Voter }
+      - start: { node: Voter, expect: running }
+      - wait: ready(Voter)
+        missed: a node did not answer after its restart
+      # A lease from before the restart must end. Without PreVote, the voter leaves its term soon after that.
+      - wait: 0.65 failovers
+        unless: [votes_at_once, pre_vote]
+      - wait: 1.2 failovers
+        only-if: pre_vote
+        unless: votes_at_once
+      - timers: { nodes: Voter, elections: slow }
+      - assert: term(Voter) <= Term
+        missed: the voter stood for election before it could be asked
+      - assert: term(Late) = Before
+        unless: pre_vote
+        missed: the second candidate stood for election before the voter was back
       - timers: { nodes: Late, elections: normal }
       - wait: role(Late) = leader
         unless: pre_vote
         within: 4 failovers
-        note: the winner's first append arrived before it could be taken back
+        missed: the winner's first append arrived before it could be taken back
       - wait: role(Late) = leader
         only-if: pre_vote
         within: 1s 4 failovers
@@ -500,6 +515,13 @@ rules:
               of: election-safety
               says: Voter elected Winner in term Term, crashed, and elected Late in the same term
               proof: [elected, elected_again]
+      - assert: term(Late) <= Term + 1
+        unless: pre_vote
+        missed: the second candidate needed several terms, so its first request may have been lost
+      - wait: 1ms
+        unless: [votes_at_once, pre_vote]
+        label: no_effect
+        note: no vote was given twice, but a node refuses all candidates for a while after its restart, so nothing shows why it refused
       - wait: 1ms
         only-if: pre_vote
         label: no_effect
@@ -604,22 +626,23 @@ rules:
       - call: offer
         with: { candidate_node: One, voter: Two }
       - wait: role(One) = leader
-        note: no leader was elected in time
+        missed: no leader was elected in time
       - call: connect-nobody
       - heal: rival_delayed
       - put: { at: One, key: rival, value: unique(), timeout: 0.2 failovers }
       - assert: commit(One) <= Base
-        note: the rival's first append arrived before it could be taken back
+        missed: the rival's first append arrived before it could be taken back
       - kill: One
       - fault: { network: { target: Old, direction: outgoing, delay: 0.05 failovers, rate-kbit: 40000 } }
         label: throttled
       - call: offer
         with: { candidate_node: Old, voter: Two }
       - wait: role(Old) = leader
-        note: the node with the tail was not elected
+        missed: the node with the tail was not elected
       # It is patient with appends that take long.
       - timers: { nodes: Old, elections: slow }
-      - let: { Seen: 0 }
+      - let: { Seen: 0, Last: last_index(Old) }
+        only-if: last_index
       - wait: commit(Old) > Base or (last_index(Two) > Base and last_index(Two) < last_index(Old))
         only-if: last_index
         then:
@@ -648,12 +671,15 @@ rules:
             else:
               - assert: commit(One) > Base and commit(One) < Committed
                 label: behind
-                note: the rival's `commit` did not move
+                missed: the rival's `commit` did not move
               - violation:
                   of: leader-completeness
                   says: Old had committed up to index Committed, and the later leader One acknowledges writes below that index
                   proof: [reached, behind]
         else: []
+      - assert: Committed <= Base or Committed >= Last
+        only-if: last_index
+        missed: the leader committed old entries by themselves, but its rival did not overwrite them
       - if: Seen = 0
         only-if: last_index
         label: no_effect
@@ -684,7 +710,7 @@ rules:
       - fault: { network: { target: Old, direction: outgoing, delay: 0.1 failovers } }
         label: delayed
       - put: { at: Old, key: k, value: unique(), client: writer, expect: ok }
-        note: the leader did not acknowledge a write
+        missed: the leader did not acknowledge a write
       # The news of that commit is lost.
       - call: connect-nobody
       - let: { Committed: commit(Old) }
@@ -693,7 +719,7 @@ rules:
         with: { node: Old }
       - assert: commit(One) < Committed
         only-if: commit
-        note: the follower had learned of the commit before that could be taken back
+        missed: the follower had learned of the commit before that could be taken back
       - call: connect
         with: { one: One, other: Two }
       - call: bring-up
@@ -706,11 +732,11 @@ rules:
         only-if: disks
         label: slow_disk
       - wait: role(One) = leader
-        note: the follower with the last write was not elected
+        missed: the follower with the last write was not elected
       - begin: { get: { at: One, key: k, client: first_reader }, as: early }
       - assert: commit(One) < Committed
         only-if: commit
-        note: the new leader had committed before the first read
+        missed: the new leader had committed before the first read
       - wait: 0.05 failovers
         label: reached
       - begin: { get: { at: One, key: k, client: second_reader } }
@@ -725,7 +751,7 @@ rules:
       - wait: 1ms
         unless: commit
         label: no_effect
-        note: no read was stale, but nothing shows that one came before the commit. Add `commit` under `status` to the store file
+        note: no read was stale, but nothing shows that one came before the commit. If the store is built on Raft, add `commit` under `status`
 
   deposed:
     says: A deposed leader does not answer reads.
@@ -746,12 +772,12 @@ rules:
         unless: leads_alone
         do:
           - assert: role(Old) = leader
-            note: the leader stepped down as soon as it was cut off
+            missed: the leader stepped down as soon as it was cut off
           - pause: Old
       - call: write-k-at-successor
       - assert: role(Old) = leader
         only-if: leads_alone
-        note: the leader stepped down before its successor had written
+        missed: the leader stepped down before its successor had written
       - begin: { get: { at: Old, key: k, client: first_reader }, as: first_read }
       - begin: { get: { at: Old, key: k, client: second_reader }, as: second_read }
       - wait: 50ms
@@ -763,7 +789,7 @@ rules:
         within: 1 failover
         else: []
       - assert: Role = leader
-        note: the old leader stepped down as soon as it ran again, so it may never have seen the reads
+        missed: the old leader stepped down as soon as it ran again, so it may never have seen the reads
 
   waiter:
     says: A waiting write is matched by its term and its index.
@@ -792,7 +818,7 @@ rules:
       - heal: all
       - timers: normal
       - wait: role(Old) != leader
-        note: the old leader never heard of its successor
+        missed: the old leader never heard of its successor
       - call: settle
         label: reached
       - wait: not pending(waiting)
@@ -866,13 +892,13 @@ rules:
       - cut: Old -> One
       - begin: { put: { at: Old, key: k, value: unique(), client: second_writer }, as: later }
       - assert: pending(earlier)
-        note: the follower had answered before the second write
+        missed: the follower had answered before the second write
       - wait: not pending(later)
         within: 0.6 failovers
         else: []
       - assert: acked(earlier) or acked(later)
         label: reached
-        note: the first append was lost too
+        missed: the first append was lost too
       - call: connect-nobody
       - heal: delayed
       - call: shut-down
@@ -907,7 +933,7 @@ rules:
         with: { node: New }
       - assert: role(Old) = leader
         label: reached
-        note: the old leader had stepped down by itself
+        missed: the old leader had stepped down by itself
       # Its append must arrive before it hears of the later term. TCP doubles its pause, so it sends again within the time of the cut.
       - let: { Cut: elapsed(cut_off) }
       - heal: Old -> Third
@@ -927,7 +953,7 @@ rules:
       - wait: 1s 2 failovers
         unless: term
         label: no_effect
-        note: nothing was lost, but nothing shows that an old append arrived. Add `term` under `status` to the store file
+        note: nothing was lost, but nothing shows that an old append arrived. If the store is built on Raft, add `term` under `status`
       - call: read-k-at
         with: { one: Old, other: Third }
 
@@ -954,7 +980,7 @@ rules:
       - call: offer
         with: { candidate_node: Third, voter: Old }
       - wait: role(Third) = leader
-        note: the node with the last write was not elected
+        missed: the node with the last write was not elected
       - timers: normal
       - call: serve
         with: { group: "{Third, Old}" }
@@ -975,7 +1001,7 @@ rules:
         do: [put: { at: Old, key: common, value: unique(), bytes: 5000B, client: writer }]
       - call: settle
       - assert: role(Old) = leader
-        note: the leader changed by itself
+        missed: the leader changed by itself
       - call: connect
         with: { one: One, other: Two }
       - call: grow-tail
@@ -990,7 +1016,7 @@ rules:
         with: { candidate_node: Third, voter: New }
       - wait: role(Third) = leader
         within: 6 failovers
-        note: no leader was elected in time
+        missed: no leader was elected in time
       - timers: normal
       - call: serve
         with: { group: "{Third, New}" }
@@ -1021,7 +1047,7 @@ rules:
         with: { voter: Third }
       - wait: role(Old) = leader
         label: reached
-        note: the node that had caught up was not elected
+        missed: the node that had caught up was not elected
       - call: read-k-at
         with: { one: Old, other: Third }
       - wait: 1ms
@@ -1030,14 +1056,14 @@ rules:
         note: nothing was lost, but nothing shows that an append ended before the conflict. Add `last-index` under `status` to the store file
 
   snapshot:
-    says: A snapshot is complete and durable before the log is cut.
-    must: Write a snapshot to a new file, sync it, and rename it. Remove the entries that it covers only after that.
+    says: A snapshot is complete before the log is cut.
+    must: Write a snapshot to a new file, and rename it. Remove the entries that it covers only after that.
     question: snapshot-crash-atomicity
     checks: [lost-commits, nodes-stay-up]
     cuts-log: true
     needs: [keeps]
     # In a quiet cluster, only a snapshot creates, renames, empties or removes files.
-    workload: { kind: register, clients: 4, rate: 500/s, mix: { write: 9, read: 1 }, write-once: 20% }
+    workload: &filling { kind: register, clients: 4, rate: 500/s, mix: { write: 9, read: 1 }, write-once: 20% }
     steps:
       - call: serve
         with: { group: nodes() }
@@ -1049,7 +1075,7 @@ rules:
         only-if: takes_snapshots
       - wait: exited(One)
         within: 8s
-        else:
+        else: &no-snapshot
           - heal: point
             label: no_effect
             note: no snapshot was taken within 8 s. Lower the snapshot interval, or add `take-snapshot` under `actions`
@@ -1068,5 +1094,38 @@ rules:
           - let: *roles
           - call: leave-one-follower
           - fault: { crash-at: { target: One, point: *names, skip: 3, side: after, during: run, down: 1s, limit: none } }
+            label: point
+          - call: crash-in-snapshot
+
+  snapshot-sync:
+    says: A snapshot is durable before the log is cut.
+    must: Sync a snapshot before you rename it, and before you remove the entries that it covers. A rename does not sync the content of a file.
+    question: snapshot-crash-atomicity
+    checks: [lost-commits, nodes-stay-up]
+    cuts-log: true
+    needs: [keeps, disks]
+    workload: *filling
+    steps:
+      - call: serve
+        with: { group: nodes() }
+      - let: *roles
+      - call: leave-one-follower
+      - fault: { crash-at: { target: One, point: &cuts [rename, truncate, remove], side: after, how: power-failure, during: run, down: 1s, limit: none } }
+        label: point
+      - snapshot: { node: One, expect: any }
+        only-if: takes_snapshots
+      - wait: exited(One)
+        within: 8s
+        else: *no-snapshot
+        then:
+          - call: crash-in-snapshot
+          - let: *roles
+          - call: leave-one-follower
+          - fault: { crash-at: { target: One, point: *cuts, skip: 1, side: after, how: power-failure, during: run, down: 1s, limit: none } }
+            label: point
+          - call: crash-in-snapshot
+          - let: *roles
+          - call: leave-one-follower
+          - fault: { crash-at: { target: One, point: *cuts, skip: 2, side: after, how: power-failure, during: run, down: 1s, limit: none } }
             label: point
           - call: crash-in-snapshot

@@ -59,6 +59,8 @@ pub struct ScriptStep {
     pub label: Option<String>,
     /// The purpose of the step, in the words of the author.
     pub note: Option<String>,
+    /// What it means if the step is missed, in the words of the author.
+    pub missed: Option<String>,
     /// The longest that it may take, in nanoseconds, where it says so.
     pub within_ns: Option<u64>,
     pub verb: Verb,

@@ -185,7 +185,7 @@ fn unexpected((token, range): &Spanned, wanted: &str) -> ParseError {
         ParseError::new(range.clone(), format!("{} stands where {wanted} is expected", show(token)));
     match token {
         Token::Word(word)
-            if matches!(word.as_str(), "within" | "for" | "then" | "else" | "label" | "note") =>
+            if matches!(word.as_str(), "within" | "for" | "then" | "else" | "label" | "note" | "missed") =>
         {
             problem.help(format!("`{word}:` is a key of its own, in a line below the verb"))
         }

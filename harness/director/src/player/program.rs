@@ -17,6 +17,7 @@ pub(super) struct Title {
     pub(super) text: String,
     pub(super) label: Option<String>,
     pub(super) note: Option<String>,
+    pub(super) missed: Option<String>,
     pub(super) within_ns: Option<u64>,
     pub(super) action: Option<StepAction>,
 }
@@ -200,6 +201,7 @@ impl Title {
             text: step.text.clone(),
             label: step.label.clone(),
             note: step.note.clone(),
+            missed: step.missed.clone(),
             within_ns: step.within_ns,
             action: match step.verb {
                 Verb::Edit { .. } => Some(StepAction::Edit),

@@ -221,7 +221,7 @@ impl Player {
         let line = title.line;
         let step = title.text;
         let label = title.label;
-        let note = title.note;
+        let note = title.missed.filter(|_| came == StepStatus::Missed).or(title.note);
         let action = title.action;
         out.push(ScriptCommand::Log(StepRecord {
             from,

@@ -276,9 +276,16 @@ const OF_ONE_LINE: usize = 8;
 
 /// Describes the actions and observations of the steps of a scenario.
 fn step_log(judged: &Judged, detail: Detail, style: Style) -> String {
-    if detail == Detail::Short && is_plain_pass(judged) && judged.steps.len() > STEPS_OF_A_PASS {
-        let others: Vec<StepRecord> =
-            judged.steps.iter().filter(|step| step.came != StepStatus::Done).cloned().collect();
+    // The scenario of a rule has a hundred steps, which would bury its proof.
+    let has_rule = judged.rule.is_some();
+    if detail == Detail::Short && (has_rule || is_plain_pass(judged)) && judged.steps.len() > STEPS_OF_A_PASS
+    {
+        let is_shown = |step: &&StepRecord| match step.came {
+            StepStatus::Done => false,
+            StepStatus::Otherwise => !has_rule,
+            StepStatus::Missed => true,
+        };
+        let others: Vec<StepRecord> = judged.steps.iter().filter(is_shown).cloned().collect();
         let done = counted((judged.steps.len() - others.len()) as u64, "steps");
         return format!("  {done} done {}\n{}", style.faint("(--verbose shows each)"), steps(&others, style));
     }

@@ -186,7 +186,7 @@ impl Election {
     }
 
     fn step(&self, text: String, verb: Verb) -> ScriptStep {
-        ScriptStep { line: self.line, text, label: None, note: None, within_ns: None, verb }
+        ScriptStep { line: self.line, text, label: None, note: None, missed: None, within_ns: None, verb }
     }
 
     fn title(&self) -> String {

@@ -217,7 +217,8 @@ type ReadVerb<'r, 'n> =
     fn(&mut Reader<'r, 'n>, &Given<'n>, &mut Fields<'n>, &mut Diagnostics) -> Option<Verb>;
 
 /// Keys that stand beside a verb.
-pub const BESIDE: [&str; 9] = ["label", "note", "within", "for", "then", "else", "do", "until", "with"];
+pub const BESIDE: [&str; 10] =
+    ["label", "note", "missed", "within", "for", "then", "else", "do", "until", "with"];
 
 /// All verbs, in the order of the page, with a sentence and an example.
 pub(crate) const VERBS: &[(&str, &str)] = &[
@@ -407,8 +408,9 @@ impl<'r, 'n> Reader<'r, 'n> {
         let mut fields = Fields::new(node, "this step", out)?.at(given.place.clone());
         fields.take(given.verb).or_else(|| fields.take(nemesis::faults::registry_name(given.verb)));
         let label = fields.take("label").and_then(|entry| self.fresh(&entry.value, "a label", out));
-        let note =
-            fields.take("note").and_then(|entry| Some(scalar(&entry.value, "a sentence", out)?.text.clone()));
+        let [note, missed] = ["note", "missed"].map(|key| {
+            fields.take(key).and_then(|entry| Some(scalar(&entry.value, "a sentence", out)?.text.clone()))
+        });
         let within_ns = match fields.take("within") {
             None => None,
             Some(entry) => Some(args::duration(&entry.value, "within", out)?),
@@ -430,7 +432,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             _ => format!("{}: {}", given.verb, args::shown(given.value)),
         };
         // The place of the verb; `number_lines` makes a line of it.
-        Some(ScriptStep { line: given.place.range.start, text, label, note, within_ns, verb })
+        Some(ScriptStep { line: given.place.range.start, text, label, note, missed, within_ns, verb })
     }
 
     /// The one key of a step that is its verb.
