@@ -120,6 +120,22 @@ fn a_node_that_is_down_can_get_a_bad_link_and_slow_timers() {
         .prints("1 fault installed (kill), 2 without any effect");
 }
 
+#[test]
+fn a_start_that_does_not_wait_excuses_only_its_own_process() {
+    let store =
+        twin("register").before_start("echo >>$DATA/starts; [ $(wc -l <$DATA/starts) -lt 3 ] || exit 1");
+    let start = "start: { node: n1, expect: running }";
+    let second_start = [REACHED, "kill: n1", start, "wait: ready(n1)"];
+    let run = |third_start: &[&str]| {
+        let steps = [&second_start, third_start, &["wait: event(n1, exit, has = \"status: 1\")"]].concat();
+        scenario(&store, "finish: as-is", &steps).typed("run s.yaml")
+    };
+    assert!(!run(&["kill: n1", start]).stdout.contains("VIOLATED"));
+    run(&["{ fault: { kill: { target: n1 } }, label: down }", "heal: down"])
+        .exits(1)
+        .prints("nodes-stay-up: VIOLATED");
+}
+
 fn single_node() -> Place {
     let store = twin("register").functions(&["read", "write", "add", "members"]);
     store.store("  limits: { rate: 50/s, clients: 2, op-timeout: 5s }\nnodes: 1\nrecovery: 30s").place()

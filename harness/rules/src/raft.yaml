@@ -915,7 +915,9 @@ rules:
     says: A follower refuses the appends of an older term.
     must: Compare the term of every request with your own first. If it is older, change nothing, and answer with your term.
     question: term-check-off
-    keys: [k, tail]
+    keys: [k]
+    # Many stores stop at an append that would overwrite a committed entry.
+    checks: [nodes-stay-up]
     steps:
       - call: settle
       - let: *roles
@@ -954,6 +956,9 @@ rules:
         unless: term
         label: no_effect
         note: nothing was lost, but nothing shows that an old append arrived. If the store is built on Raft, add `term` under `status`
+      # Its state machine would still have an entry that its log has lost.
+      - call: shut-down
+        with: { node: Third }
       - call: read-k-at
         with: { one: Old, other: Third }
 
@@ -980,10 +985,13 @@ rules:
       - call: offer
         with: { candidate_node: Third, voter: Old }
       - wait: role(Third) = leader
+        within: 6 failovers
         missed: the node with the last write was not elected
       - timers: normal
       - call: serve
         with: { group: "{Third, Old}" }
+      - assert: role(Third) = leader
+        missed: the leader changed by itself
       - call: read-k-at-old
         with: { voter_node: Third }
 
@@ -1035,6 +1043,8 @@ rules:
             note: nothing was lost, but the leader's first append already reached the conflict
       - heal: delayed
       - call: settle
+      - assert: role(Old) != leader
+        missed: the old leader was elected before it had caught up
       - call: connect-nobody
       # A restart would apply the repaired log again, so the old leader stays up.
       - call: shut-down
