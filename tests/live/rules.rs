@@ -127,11 +127,12 @@ fn a_start_that_does_not_wait_excuses_only_its_own_process() {
     let start = "start: { node: n1, expect: running }";
     let second_start = [REACHED, "kill: n1", start, "wait: ready(n1)"];
     let run = |third_start: &[&str]| {
-        let steps = [&second_start, third_start, &["wait: event(n1, exit, has = \"status: 1\")"]].concat();
-        scenario(&store, "finish: as-is", &steps).typed("run s.yaml")
+        let steps = [&second_start, third_start, &["wait: exited(n1)"]].concat();
+        scenario(&store, "finish: as-is", &steps).typed("run s.yaml --verbose")
     };
-    assert!(!run(&["kill: n1", start]).stdout.contains("VIOLATED"));
-    run(&["{ fault: { kill: { target: n1 } }, label: down }", "heal: down"])
+    let excused = run(&["kill: n1", start]).prints("wait: exited(n1)");
+    assert!(!excused.stdout.contains("VIOLATED"), "{excused}");
+    run(&["{ fault: { kill: { target: n1 } }, label: killed }", "heal: killed"])
         .exits(1)
         .prints("nodes-stay-up: VIOLATED");
 }

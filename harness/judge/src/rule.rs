@@ -5,7 +5,7 @@
 
 use checker::history::Recording;
 use checker::verdict::{Evidence, Verdict};
-use rundir::{PointName, PointRecord, Stage, StepRecord, StepStatus};
+use rundir::{PointName, RunRecord, Stage, StepRecord, StepStatus};
 use script::rule::{NO_EFFECT, REACHED, Rule};
 use serde::{Deserialize, Serialize};
 use suite::Suite;
@@ -84,8 +84,8 @@ fn outcome(rule: &Rule, recorded: &RecordedRun, judged: &Judged) -> RuleOutcome 
         reason(step)
     } else if judged.exit != Exit::AsExpected {
         judged.headline.clone()
-    } else if rule.cuts_log && !recorded.record.as_ref().is_some_and(|record| has_cut_log(&record.points)) {
-        "nothing was lost, but no node removed or rewrote its log. Let the store keep less of it after a snapshot".to_owned()
+    } else if rule.cuts_log && !recorded.record.as_ref().is_some_and(has_crashed_at_cut) {
+        "nothing was lost, but no crash came at a cut of the log. Let the store keep less of it after a snapshot, or run `raftcheck hunt`".to_owned()
     } else if is_reached {
         return RuleOutcome::Held;
     } else {
@@ -104,11 +104,13 @@ fn shows_breach(check: &Check, rule: &Rule, history: &Recording) -> bool {
 }
 
 /// The log is the file that is changed most often. A rewrite of it renames a file whose name begins with that of the log.
-fn has_cut_log(points: &[PointRecord]) -> bool {
-    let running = || points.iter().filter(|point| point.stage == Stage::Run);
-    let Some(busiest) = running().max_by_key(|point| point.passes) else { return false };
+fn has_crashed_at_cut(record: &RunRecord) -> bool {
+    let running = record.points.iter().filter(|point| point.stage == Stage::Run);
+    let Some(busiest) = running.max_by_key(|point| point.passes) else { return false };
     let log = PointName::of(&busiest.point).path;
-    running().map(|point| PointName::of(&point.point)).any(|PointName { operation, path, .. }| {
-        matches!(operation, "remove" | "rename" | "truncate") && path.starts_with(log)
-    })
+    record.strikes.iter().map(|strike| PointName::of(&strike.point)).any(
+        |PointName { operation, path, .. }| {
+            matches!(operation, "remove" | "rename" | "truncate") && path.starts_with(log)
+        },
+    )
 }

@@ -355,27 +355,6 @@ procedures:
       - call: read-k-at
         with: { one: Old, other: voter_node }
 
-  # The crash point `point` is armed at `One`, the only follower. It is then the only running node that has the writes.
-  crash-in-snapshot:
-    steps:
-      - if: running(One)
-        only-if: takes_snapshots
-        then: [snapshot: { node: One, expect: any }]
-      - wait: exited(One)
-        missed: the follower took no further snapshot
-      - kill: Old
-        label: reached
-      - heal: point
-      - call: connect
-        with: { one: One, other: Two }
-      - call: bring-up
-        with: { node: Two }
-      - call: serve
-        with: { group: "{One, Two}" }
-      - heal: all
-      - start: { node: Old, expect: running }
-      - wait: ready(Old)
-
   # Leaves one follower, and gives the clients the time to write what only it and the leader have.
   leave-one-follower:
     steps:
@@ -385,10 +364,59 @@ procedures:
         with: { node: Two }
       - call: serve
         with: { group: "{Old, One}" }
+      - call: write-k
+        with: { at: Old, follower: One }
+
+  # The crash point `point` is armed at `One`, the only follower. It is then the only running node that has the writes.
+  crash-follower:
+    steps:
+      - if: running(One)
+        only-if: takes_snapshots
+        then: [snapshot: { node: One, expect: any }]
+      - wait: exited(One)
+        missed: the follower took no further snapshot
+      - kill: Old
+        label: reached
+      - heal: point
+      - call: go-on-with
+        with: { survivor: One, joiner: Two }
+
+  # As `read-k-at`, but it leaves the restart of `survivor` to its fault, so a refusal to start is a crash.
+  go-on-with:
+    takes: [survivor, joiner]
+    steps:
+      - call: connect
+        with: { one: survivor, other: joiner }
+      - call: bring-up
+        with: { node: joiner }
+      - call: serve
+        with: { group: "{survivor, joiner}" }
+      - get: { at: "leader_of({survivor, joiner})", key: k, client: writer }
+
+  crash-in-snapshot:
+    steps:
+      - call: crash-follower
+      - heal: all
+      - start: { node: Old, expect: running }
+      - wait: ready(Old)
+
+  # `Two` was away, so it has just received a snapshot if the log was cut. It then loses power too.
+  cut-power-in-snapshot:
+    steps:
+      - call: crash-follower
+      - kill: One
+      - fault: { power-failure: { target: Two, limit: none } }
+        label: received
+      - heal: received
+      - call: go-on-with
+        with: { survivor: Two, joiner: Old }
+      - heal: all
+      - start: { node: One, expect: running }
+      - wait: ready(One)
 
 rules:
   term:
-    says: The term is durable.
+    says: The term in which a node has voted is durable.
     must: Sync the current term before you answer any request that has raised it. Read it back at the start, and do not derive it from the log.
     question: current-term-lost
     checks: [term-monotonic]
@@ -438,7 +466,7 @@ rules:
         note: the term survived a kill, but this host cannot simulate a power failure. `raftcheck doctor` says what it needs
 
   vote:
-    says: The vote is durable.
+    says: A vote for another node is durable.
     must: Sync the vote together with the term before you grant it. After a restart, refuse every other candidate of that term.
     question: voted-for-lost
     checks: [election-safety, vote-once]
@@ -1066,14 +1094,15 @@ rules:
         note: nothing was lost, but nothing shows that an append ended before the conflict. Add `last-index` under `status` to the store file
 
   snapshot:
-    says: A snapshot is complete before the log is cut.
+    says: A node's own snapshot is complete before it cuts its log.
     must: Write a snapshot to a new file, and rename it. Remove the entries that it covers only after that.
     question: snapshot-crash-atomicity
+    keys: [k]
     checks: [lost-commits, nodes-stay-up]
     cuts-log: true
     needs: [keeps]
-    # In a quiet cluster, only a snapshot creates, renames, empties or removes files.
-    workload: &filling { kind: register, clients: 4, rate: 500/s, mix: { write: 9, read: 1 }, write-once: 20% }
+    # In a quiet cluster, only a snapshot creates, renames, empties or removes files. A read by these clients could show another mistake first.
+    workload: &filling { kind: register, clients: 4, rate: 500/s, mix: { write: 1 }, write-once: 20% }
     steps:
       - call: serve
         with: { group: nodes() }
@@ -1109,8 +1138,9 @@ rules:
 
   snapshot-sync:
     says: A snapshot is durable before the log is cut.
-    must: Sync a snapshot before you rename it, and before you remove the entries that it covers. A rename does not sync the content of a file.
+    must: Sync every snapshot, also a received one, before you rename it and cut the log. A rename does not sync the content of a file.
     question: snapshot-crash-atomicity
+    keys: [k]
     checks: [lost-commits, nodes-stay-up]
     cuts-log: true
     needs: [keeps, disks]
@@ -1128,14 +1158,14 @@ rules:
         within: 8s
         else: *no-snapshot
         then:
-          - call: crash-in-snapshot
+          - call: cut-power-in-snapshot
           - let: *roles
           - call: leave-one-follower
           - fault: { crash-at: { target: One, point: *cuts, skip: 1, side: after, how: power-failure, during: run, down: 1s, limit: none } }
             label: point
-          - call: crash-in-snapshot
+          - call: cut-power-in-snapshot
           - let: *roles
           - call: leave-one-follower
           - fault: { crash-at: { target: One, point: *cuts, skip: 2, side: after, how: power-failure, during: run, down: 1s, limit: none } }
             label: point
-          - call: crash-in-snapshot
+          - call: cut-power-in-snapshot

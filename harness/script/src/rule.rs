@@ -23,7 +23,7 @@ pub struct Rule {
     /// So does any violation of one of these checks.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub checks: Vec<String>,
-    /// Whether the rule holds only if a node was seen to remove or rewrite its log.
+    /// Whether the rule holds only if a crash point has hit a removal or a rewrite of the log.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub cuts_log: bool,
 }

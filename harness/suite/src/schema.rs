@@ -88,7 +88,10 @@ fn rule() -> Value {
         ("question", "The question of `raftcheck ask` that explains it."),
         ("keys", "A violation on one of these keys shows that the rule is broken."),
         ("checks", "A violation of one of these checks shows that the rule is broken."),
-        ("cuts-log", "Whether the rule holds only if a node was seen to remove or rewrite its log."),
+        (
+            "cuts-log",
+            "Whether the rule holds only if a crash point has hit a removal or a rewrite of the log.",
+        ),
     ];
     object(
         "The rule that the scenario puts to the test.",
