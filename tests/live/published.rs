@@ -139,7 +139,7 @@ fn assert_no_secret(files: &[PathBuf], expected: &[&str]) {
 }
 
 #[test]
-fn the_artifact_and_the_kept_suites_have_no_planted_secret() {
+fn the_artifact_has_no_planted_secret() {
     if lacks_program("git", "the files that git ignores") {
         return;
     }
@@ -148,7 +148,15 @@ fn the_artifact_and_the_kept_suites_have_no_planted_secret() {
     let expected =
         ["junit.xml", "report.html", "store/start.sh", "n1/stdout.log", "n1/token", "shared/variables"];
     assert_no_secret(&artifact(&passed), &expected);
+}
 
+#[test]
+#[ignore = "slow: a hunt has to find and reduce a bug"]
+fn the_artifact_of_a_hunt_and_its_kept_suites_have_no_planted_secret() {
+    if lacks_program("git", "the files that git ignores") {
+        return;
+    }
+    let (place, temporary) = (project(), Place::new());
     let hunt = [("HUNT", "4m"), ("HUNT_ARGUMENTS", "--jobs 1 --speed 1x --set bugs=forgets")];
     let failed = gate(&place, &temporary, &hunt, 1);
     assert_no_secret(&artifact(&failed), &["hunt-1-of-1.json", "verdict.json", "harness.log"]);

@@ -83,7 +83,7 @@ fn without_a_count_a_node_that_never_serves_is_reported_as_not_checked() {
 #[test]
 fn without_a_count_nodes_that_serve_need_no_note() {
     // With local reads, the answer of n3 does not depend on how soon it finds the leader. They may be stale.
-    let run = restart_at_once(store().habits("local-reads").suite("checks: [recovers]")).exits(0);
+    let run = restart_at_once(store().habits("local-reads").suite("checks: [lost-commits]")).exits(0);
     assert!(!run.done.stdout.contains("not checked: whether n"), "{}", run.done);
 }
 
