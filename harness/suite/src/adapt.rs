@@ -394,7 +394,9 @@ fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) 
         return Some("kind: lease, renewed: 0".to_owned());
     }
     if !is_eventual && ["read", "write"].iter().all(has) && !has(&"cas") {
-        return Some(WITHOUT_CAS.to_owned());
+        let mix = given.iter().find(|entry| entry.key == "mix" && kind.text == "register");
+        let can_mix = mix.is_some_and(|mix| mix.value.entries().iter().all(|call| has(&call.key.as_str())));
+        return (!can_mix).then(|| WITHOUT_CAS.to_owned());
     }
     // But registers and lists show more than a workload that never compares the replicas, as that of locks.
     let must_compare = is_eventual && has(&"read") && ["write", "append"].iter().any(has);

@@ -156,6 +156,17 @@ fn a_suite_of_another_store_runs_on_this_one_without_what_it_cannot_do() {
 }
 
 #[test]
+fn a_mix_that_needs_no_cas_stays_on_a_store_without_it() {
+    let suite = "version: 1\nname: theirs\nsystem: { use: raftkv }\nduration: 5s\n\
+                 workload: { kind: register, mix: { write: 1 }, write-once: 20% }\n";
+    let vocabulary = with_store(vocabulary(), "my-kv.yaml", my_kv());
+    let replaced = crate::Replaced::store("my-kv.yaml");
+    let (fitted, _) = read_file_for(replaced, "theirs.yaml", suite.as_bytes(), &[], &vocabulary).unwrap();
+    let written = crate::read("theirs.yaml", suite.as_bytes(), &[], &vocabulary).unwrap();
+    assert_eq!(fitted.suites[0].workload.settings, written.workload.settings);
+}
+
+#[test]
 fn a_check_that_another_store_does_not_get_is_named_in_a_note() {
     let suite = "version: 1\nname: theirs\nsystem: { use: etcd-gateway }\nworkload: { kind: register }\n\
                  duration: 10s\nchecks: [linearizable, exactly-once]\n";
