@@ -184,6 +184,8 @@ procedures:
         label: reset
       - call: connect
         with: { one: candidate_node, other: voter }
+      # A connection that is being opened fails only when TCP tries again.
+      - wait: 1s 0.5 failovers
       - heal: reset
 
   # Offers a candidate that lacks the key `k`. The voter has it, and must refuse.
