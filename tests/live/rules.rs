@@ -152,7 +152,7 @@ fn a_green_gate_lists_its_gaps_in_every_format() {
     let names = |list: &Value, key| {
         Vec::from_iter(list.as_array().unwrap().iter().map(|item| item[key].as_str().unwrap().to_owned()))
     };
-    assert!(names(&document["runs"], "suite").contains(&"kill/set".to_owned()), "{done}");
+    assert!(names(&document["runs"], "suite").contains(&"restart/set".to_owned()), "{done}");
     assert_eq!(document["gate"]["nodes"], serde_json::json!([1]));
     assert_eq!(json(&place.out().join("gate.json"))["not_tested"], document["gate"]["not_tested"]);
 

@@ -1,4 +1,4 @@
-//! The suites that the gate adds as far as the store file makes them possible: a power failure, and kills under each further workload.
+//! The suites that the gate adds as far as the store file makes them possible: a power failure, and restarts under each further workload.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use crate::cli::{builtin_suites, stores};
 
 pub(super) const POWER_FAILURES: &str = "disk";
 /// A restart shows whether each kind of data is in the log and in the snapshots.
-const FOR_WORKLOADS: &str = "kill";
+const FOR_WORKLOADS: &str = "restart";
 /// These suites are half as long as the others.
 const DURATION_NS: u64 = 15_000_000_000;
 /// They take three nodes, unless the store file or the command line states a size.
