@@ -1,4 +1,5 @@
-# Kills all nodes at once, and starts them again. No running node can then repair what another one has failed to store, in its log or in its snapshots.
+# Kills all nodes at once, and starts them again.
+# No running node can then repair what another one has failed to store, in its log or in its snapshots.
 version: 1
 name: restart
 system: { use: raftkv, nodes: 3, rules: { preset: production } }
