@@ -196,7 +196,11 @@ fn any_store_can_have_its_leader_chosen() {
         "wait: write",
         "elect: { node: n3, first-append: lost }",
     ];
-    let store = twin("register").nodes(3).habits("failover+shares-log").store(LEADER).store("failover: 3s");
+    let store = twin("register, mix: { read: 1, write: 1 }")
+        .nodes(3)
+        .habits("failover+shares-log")
+        .store(LEADER)
+        .store("failover: 3s");
     store.steps(&steps).run().exits(0);
 }
 

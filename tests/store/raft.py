@@ -3,6 +3,7 @@
 import socket
 import threading
 import time
+from pathlib import Path
 
 import failure_detector
 import reports
@@ -25,15 +26,26 @@ def find_last(entries, function):
     return found[-1] if found else (0, None)
 
 
+def has_founded(folder):
+    """Whether a node with the bug `founds-again` has started before."""
+    if not (has("founds-again") and NAME == "n1"):
+        return False
+    # Disk faults spare a cache beside the data.
+    mark = Path(folder, "../founded.cache")
+    is_marked = mark.exists()
+    mark.touch()
+    return is_marked
+
+
 class Raft:
     """All methods expect the caller to hold `changed`, except for those of the threads."""
 
     def __init__(self, address, members, folder):
-        if has("never-replicates"):
+        self.disk = Storage(folder)
+        if has("never-replicates") or (has_founded(folder) and not self.disk.log):
             members = [address]
         self.address, self.first_members, self.members = address, members, members
         self.changed = threading.Condition()
-        self.disk = Storage(folder)
         self.is_restarted = bool(self.disk.log)
         self.role, self.leader, self.heard = "follower", None, time.monotonic()
         # No campaign begins before the first of these times, and no call is taken before the second.

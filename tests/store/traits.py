@@ -151,6 +151,7 @@ BUGS = {
     "botches-shutdown": "After SIGTERM the node leaves a file that keeps it from starting.",
     "forgets-member": "The node does not list the last member.",
     "forgets-removal": "The node lists the members of its first start.",
+    "founds-again": "If n1 restarts without its data, it founds a new cluster of its own.",
     "forwards-once": "A restarted follower refuses writes.",
     "half-made": "The node does not start if it has crashed between the creation of two files.",
     "hasty-transfer": "The target of a transfer campaigns before it has caught up.",

@@ -151,7 +151,6 @@ fn disk_faults() -> Vec<Vec<Twins>> {
 /// Raft alone does not survive these faults. The correct twin knows from its second disk what it has lost.
 fn damaged_files() -> Vec<Vec<Twins>> {
     let beside_the_leader = [
-        "amnesia-one-of-three/first-node",
         "amnesia-one-of-three/follower",
         "log-tail-truncated/follower",
         "restore-one-node-from-old-copy/follower",
@@ -164,6 +163,7 @@ fn damaged_files() -> Vec<Vec<Twins>> {
     ];
     vec![
         bug(&beside_the_leader, "failover", "trusts-acks", NeedsOperator),
+        bug(&["amnesia-one-of-three/first-node"], "failover", "founds-again", Unsafe),
         habit(&in_the_next_majority, "failover+second-disk", "failover", Unsafe),
         stopping(habit(&["restore-from-backup-all/all"], "failover+second-disk", "failover", Unsafe)),
         stopping(bug(&["wal-bitflip-middle/follower"], "failover", "skips-damage", Unsafe)),
