@@ -108,9 +108,8 @@ fn has_crashed_at_cut(record: &RunRecord) -> bool {
     let running = record.points.iter().filter(|point| point.stage == Stage::Run);
     let Some(busiest) = running.max_by_key(|point| point.passes) else { return false };
     let log = PointName::of(&busiest.point).path;
-    record.strikes.iter().map(|strike| PointName::of(&strike.point)).any(
-        |PointName { operation, path, .. }| {
-            matches!(operation, "remove" | "rename" | "truncate") && path.starts_with(log)
-        },
-    )
+    record.strikes.iter().any(|hit| {
+        let PointName { operation, path, .. } = PointName::of(&hit.point);
+        matches!(operation, "remove" | "rename" | "truncate") && path.starts_with(log)
+    })
 }
