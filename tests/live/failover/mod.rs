@@ -139,8 +139,8 @@ fn a_violation_in_the_measurement_counts_in_any_order_of_the_suites() {
         let marks = Place::new();
         let place = with_other_first_cluster(&marks, "BUGS=forgets");
         let done = place.typed(&format!("run {suites} --store store.yaml --for 6s --out runs")).exits(1);
-        done.prints("FAIL failover-measurement").prints(" of 3 runs as expected");
-        place.typed("summary runs").prints(" of 3 runs as expected");
+        done.prints("FAIL failover-measurement").prints("2 of 3 runs as expected");
+        place.typed("summary runs").prints("2 of 3 runs as expected");
     }
 }
 
