@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Counts the false alarms of raftcheck: hunts and built-in suites on the stores of stores.toml, on a quiet and a busy host.
+"""Counts the false alarms of raftcheck: hunts, built-in suites and gates on the stores of stores.toml, on a quiet and a busy host.
 
-A part is the hunt or the suites of one store under one load. Parts that have a verdict in the --out folder do not run again,
+A part is the hunt, the suites or one gate of a store under one load. Parts that have a verdict in the --out folder do not run again,
 and the table at the end has all parts of that folder. So another --seed adds to it.
 The exit code is 1 for a false alarm, and otherwise 2 if a part did not run, or has no verdict.
 """
@@ -10,6 +10,7 @@ import argparse
 import contextlib
 import dataclasses
 import hashlib
+import itertools
 import json
 import os
 import shutil
@@ -35,9 +36,9 @@ BUSY_LOOP = "import os, sys\nwhile os.getppid() == int(sys.argv[1]): sum(range(1
 
 
 @contextlib.contextmanager
-def load_on_host(load: str) -> Iterator[None]:
+def busy_loops(count: int) -> Iterator[None]:
     command = [sys.executable, "-c", BUSY_LOOP, str(os.getpid())]
-    loops = [subprocess.Popen(command, stderr=subprocess.DEVNULL) for _ in range(2 if load == "busy" else 0)]
+    loops = [subprocess.Popen(command, stderr=subprocess.DEVNULL) for _ in range(count)]
     try:
         yield
     finally:
@@ -95,7 +96,8 @@ class Benchmark:
             words += ["--jobs", str(self.options.jobs)]
         command = [self.options.raftcheck, *words, "--out", str(folder / "runs"), "--found", str(folder / "found")]
         note(command=command, problem="it was interrupted")
-        with load_on_host(part.load), (folder / "result.json").open("w") as result, (folder / "log").open("w") as log:
+        loops = self.options.loops if part.load == "busy" else 0
+        with busy_loops(loops), (folder / "result.json").open("w") as result, (folder / "log").open("w") as log:
             # In a session of its own, it gets only one signal after Ctrl-C, and saves what it has found.
             environment = {**os.environ, "PATH": os.pathsep.join(path)}
             child = subprocess.Popen(
@@ -128,6 +130,8 @@ class Benchmark:
                 return Tally(problems=[f"exit code {facts['code']}, {words}"])
             if part.kind == "hunt":
                 return tally.of_hunt(json.loads(text), facts["code"], bug_of)
+            if part.kind == "gate":
+                return tally.of_gate(json.loads(text), bug_of)
             counts = tally.of_suites(json.loads(text), bug_of)
             return tally.of_control(counts) if self.stores[part.store].is_control else counts
         except (OSError, ValueError, KeyError, TypeError) as error:
@@ -157,9 +161,12 @@ def parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
     add("--raftcheck", default="raftcheck", metavar="PROGRAM", help="the program under test (default: %(default)s)")
-    add("--only", nargs="+", action="extend", metavar="NAME", help="`correct`, `engines`, `real`, or names from stores.toml")
-    add("--load", choices=parts.LOADS, help="only on a quiet host, or only beside two busy loops")
-    add("--kind", choices=parts.KINDS, help="only the hunts, or only the suites")
+    add("--only", nargs="+", action="extend", metavar="NAME", help="groups or names from stores.toml")
+    add("--stores", type=Path, default=parts.STORES, metavar="FILE", help="another list of stores than stores.toml")
+    add("--load", choices=parts.LOADS, help="only on a quiet host, or only on a busy one")
+    add("--loops", type=int, default=2, help="the number of busy loops on a busy host. With 0, you supply the load")
+    add("--kind", choices=parts.KINDS, help="only the hunts, the suites or the gates")
+    add("--gates", type=int, metavar="N", help="how many gates run under each load. stores.toml has the defaults")
     add("--for", dest="time", help="how long each hunt takes. stores.toml has the defaults")
     add("--suites-for", dest="suite_time", metavar="TIME", help="how long the faults of each suite go on")
     add("--jobs", type=int, help="how many episodes of a hunt run in parallel (default: that of raftcheck)")
@@ -176,12 +183,13 @@ def main(arguments: list[str]) -> int:
     usage = parser()
     options = usage.parse_args(arguments)
     try:
-        stores, catalogue = parts.parse(parts.STORES.read_text()), known_bugs.load()
+        stores, catalogue = parts.parse(options.stores.read_text()), known_bugs.load()
     except (OSError, ValueError) as error:
-        usage.error(f"stores.toml or bugs.toml: {error}")
+        usage.error(f"{options.stores.name} or bugs.toml: {error}")
     for name in options.only or []:
         if not any(name in (store.group, store.name) for store in stores):
-            usage.error(f"{name} is no store. Choose from correct, engines, real, {', '.join(store.name for store in stores)}")
+            names = dict.fromkeys([*(store.group for store in stores), *(store.name for store in stores)])
+            usage.error(f"{name} is no store. Choose from {', '.join(names)}")
     benchmark = Benchmark(options, stores, catalogue)
     wanted = []
     if not options.results_only:
@@ -195,8 +203,8 @@ def main(arguments: list[str]) -> int:
             usage.error(f"{error.filename}: {error.strerror}")
         chosen = [store for store in stores if not options.only or {store.group, store.name} & set(options.only)]
         loads, kinds = [options.load] if options.load else parts.LOADS, [options.kind] if options.kind else parts.KINDS
-        wanted = [Part(store.name, load, kind, options.seed) for kind in kinds for load in loads for store in chosen]
-        wanted = [part for part in wanted if part.kind != "hunt" or part.load in benchmark.stores[part.store].hunt_loads]
+        for kind, load, store in itertools.product(kinds, loads, chosen):
+            wanted += parts.of_store(store, load, kind, options.seed, options.gates)
         benchmark.complete(wanted)
     tallies = benchmark.tallies(wanted)
     print(scoreboard.markdown(tallies))

@@ -7,7 +7,7 @@ from pathlib import Path
 
 STORES = Path(__file__).resolve().with_name("stores.toml")
 LOADS = ("quiet", "busy")
-KINDS = ("hunt", "suites")
+KINDS = ("hunt", "suites", "gate")
 
 
 @dataclass(frozen=True)
@@ -17,10 +17,11 @@ class Store:
     group: str
     name: str
     file: str
-    hunt: str
-    suites: list[str]
-    suite_time: str
-    suite_jobs: int
+    hunt: str = ""
+    suites: list[str] = field(default_factory=list)
+    suite_time: str = ""
+    suite_jobs: int = 1
+    gates: int = 0
     set: dict[str, str] = field(default_factory=dict)
     nodes: int | None = None
     subject: str = ""
@@ -30,7 +31,7 @@ class Store:
 
 @dataclass(frozen=True, order=True)
 class Part:
-    """The hunt or the suites of one store under one load."""
+    """The hunt, the suites or one gate of a store under one load."""
 
     store: str
     load: str
@@ -63,6 +64,16 @@ def parse(text: str) -> list[Store]:
     return stores
 
 
+def of_store(store: Store, load: str, kind: str, seed: int, gates: int | None) -> list[Part]:
+    """The parts of this kind that a store has under this load. Its gates have consecutive seeds."""
+    counts = {
+        "hunt": int(bool(store.hunt) and load in store.hunt_loads),
+        "suites": int(bool(store.suites)),
+        "gate": gates if gates and store.gates else store.gates,
+    }
+    return [Part(store.name, load, kind, seed + number) for number in range(counts[kind])]
+
+
 def located(name: str) -> str:
     """The path of a file in this folder. A built-in store or suite keeps its name."""
     return str(STORES.parent / name) if name.endswith(".yaml") else name
@@ -73,6 +84,8 @@ def arguments(part: Part, store: Store, hunt_time: str | None, suite_time: str |
     file = located(store.file)
     if part.kind == "hunt":
         words = ["hunt", file, "--keep-going", "--for", hunt_time or store.hunt]
+    elif part.kind == "gate":
+        words = ["run", "--store", file]
     else:
         words = ["run", *map(located, store.suites), "--store", file, "--for", suite_time or store.suite_time]
         words += ["--jobs", str(store.suite_jobs)]

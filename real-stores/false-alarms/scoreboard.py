@@ -3,8 +3,8 @@
 from parts import LOADS, Part
 from tally import Tally
 
-HEAD = """| store | load | episodes | faults | suite runs | runs without a verdict | traced bugs | false alarms |
-|---|---|---|---|---|---|---|---|"""
+HEAD = """| store | load | episodes | faults | suite runs | gates | rules that held | runs without a verdict | traced bugs | false alarms |
+|---|---|---|---|---|---|---|---|---|---|"""
 VERDICTS = {
     0: "PASS: there is no false alarm.",
     1: "FAIL: there are false alarms.",
@@ -22,7 +22,8 @@ def row(store: str, load: str, tally: Tally) -> str:
         alarms = "not run"
     elif tally.problems:
         alarms += ", incomplete"
-    cells = [store, load, tally.episodes, tally.faults, tally.suite_runs, tally.undecided, tally.traced, alarms]
+    counts = [tally.episodes, tally.faults, tally.suite_runs, tally.gates, tally.held_rules, tally.undecided, tally.traced]
+    cells = [store, load, *counts, alarms]
     return "| " + " | ".join(map(str, cells)) + " |"
 
 

@@ -37,6 +37,8 @@ class Tally:
     episodes: int = 0
     faults: int = 0
     suite_runs: int = 0
+    gates: int = 0
+    held_rules: int = 0
     undecided: int = 0
     traced: int = 0
     alarms: list[Alarm] = field(default_factory=list)
@@ -134,6 +136,15 @@ def of_suites(result: Json, bug_of: Tracer) -> Tally:
     elif tally.undecided > UNDECIDED_SUITES * tally.suite_runs:
         tally.problems.append(f"{tally.undecided} of {tally.suite_runs} runs have no verdict")
     return tally
+
+
+def of_gate(result: Json, bug_of: Tracer) -> Tally:
+    """The runs of its gaps are not in the result, so a gate that has tested no rule has no verdict."""
+    tally = of_suites(result, bug_of)
+    outcomes = [rule["outcome"] for rule in result["gate"]["rules"]]
+    if all(outcome == "not-tested" for outcome in outcomes):
+        tally.problems.append("no rule was tested")
+    return replace(tally, gates=1, held_rules=outcomes.count("held"))
 
 
 def of_control(tally: Tally) -> Tally:

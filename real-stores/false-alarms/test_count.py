@@ -177,10 +177,10 @@ class Table(unittest.TestCase):
             Part("b", "quiet", "hunt", 1): Tally(problems=["not installed"]),
         })
         self.assertEqual(text.splitlines()[2:6], [
-            "| a | quiet | 5 | 23 | 2 | 1 | 0 | 1 |",
-            "| a | busy | 1 | 0 | 0 | 0 | 1 | 0, incomplete |",
-            "| b | quiet | 0 | 0 | 0 | 0 | 0 | not run |",
-            "| total |  | 6 | 23 | 2 | 1 | 1 | 1, incomplete |",
+            "| a | quiet | 5 | 23 | 2 | 0 | 0 | 1 | 0 | 1 |",
+            "| a | busy | 1 | 0 | 0 | 0 | 0 | 0 | 1 | 0, incomplete |",
+            "| b | quiet | 0 | 0 | 0 | 0 | 0 | 0 | 0 | not run |",
+            "| total |  | 6 | 23 | 2 | 0 | 0 | 1 | 1 | 1, incomplete |",
         ])
         self.assertIn("* a, quiet, `x`: two lines (`runs/x`)\n", text)
         self.assertIn("* `b/quiet-hunt-1`: not installed\n", text)
@@ -226,10 +226,20 @@ class Command(unittest.TestCase):
         self.assertEqual((code, calls), (1, 3))
         self.assertIn("| cleanup | quiet | 16 | 14 |", table)
 
+    def test_each_gate_is_a_part_and_has_to_test_a_rule(self) -> None:
+        def gate(*outcomes: str) -> Json:
+            return {"runs": [run()], "problems": [], "gate": {"rules": [{"outcome": outcome} for outcome in outcomes]}}
+
+        arguments = ["--kind", "gate", "--gates", "3", "--only", "gokv", "quorum"]
+        self.assertEqual(self.count(gate("not-tested"), 0, *arguments)[:2], (2, 3))
+        code, calls, table = self.count(gate("held", "held", "not-tested"), 0, *arguments)
+        self.assertEqual((code, calls), (0, 6))
+        self.assertIn("| gokv | quiet | 0 | 6 | 3 | 3 | 6 |", table)
+
     def test_a_missing_store_has_not_run(self) -> None:
         code, calls, table = self.count(hunt(), 0, "--only", "quorum", "nats", "--programs", str(self.folder))
         self.assertEqual((code, calls), (2, 1))
-        self.assertIn("| nats | quiet | 0 | 0 | 0 | 0 | 0 | not run |", table)
+        self.assertIn("| nats | quiet | 0 | 0 | 0 | 0 | 0 | 0 | 0 | not run |", table)
 
     def test_the_results_of_two_builds_do_not_mix(self) -> None:
         self.count(hunt(), 0, "--only", "quorum")

@@ -414,20 +414,6 @@ fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) 
 }
 
 /// Lets a part that the suite file does not have point at a place that it has.
-pub(crate) fn move_to(node: &mut YamlNode, place: &SourceSpan) {
-    node.place = place.clone();
-    match &mut node.value {
-        YamlValue::Map(entries) => {
-            for entry in entries {
-                entry.key_place = place.clone();
-                move_to(&mut entry.value, place);
-            }
-        }
-        YamlValue::List(items) => items.iter_mut().for_each(|item| move_to(item, place)),
-        YamlValue::Scalar(_) | YamlValue::Null => {}
-    }
-}
-
 /// Leaves faults out that cannot be done to the store.
 fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabulary, notes: &mut Vec<String>) {
     let Some(faults) = suite.iter_mut().find(|entry| entry.key == "faults") else { return };
