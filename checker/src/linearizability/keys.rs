@@ -17,8 +17,8 @@ use crate::history::Key;
 use crate::sort;
 use crate::verdict::{Budget, Cause, Power};
 
-/// Fewer calls than this are judged before a second thread would have started.
-const WORTH_A_THREAD: usize = 20_000;
+/// A second thread saves less on fewer calls than it takes to start.
+const WORTH_A_THREAD: usize = 4_000;
 
 /// How often the check of one key may poll the budget, for each round. After these rounds there is no limit.
 const ROUNDS: [u64; 3] = [64, 64 * 16, 64 * 256];

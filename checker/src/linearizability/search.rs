@@ -13,6 +13,7 @@
 //! References: Wing & Gong 1993; Lowe, Testing for Linearizability, 2017.
 
 use rustc_hash::{FxHashMap, FxHashSet};
+use smallvec::SmallVec;
 
 use super::calls::sort_by_call;
 use super::dyn_model::DynModel;
@@ -268,7 +269,7 @@ struct Configuration {
     base: u32,
     /// Bit `i`: the completed call `base + i` is placed. Bit 0 is clear, and so is the last bit of the last word's
     /// tail, so that equal sets are equal vectors.
-    window: Vec<u64>,
+    window: SmallVec<[u64; 2]>,
     /// The classes of the unknown calls that were used, in order, one entry for each use.
     used: Vec<u32>,
 }
@@ -326,10 +327,17 @@ enum Move {
     Unknown(usize, u32),
 }
 
+type Calls = SmallVec<[usize; 8]>;
+
 /// A configuration on the current path, and the choices not yet tried there, the best last.
 struct Frame {
     at: Configuration,
-    moves: Vec<Move>,
+    /// Completed calls, by their places in `Plan::done`.
+    calls: Calls,
+    /// The classes of unknown calls below this one are tried after all of `calls`.
+    classes: usize,
+    /// The first return among the calls that are not placed.
+    horizon: u32,
     /// How long the order was on entering.
     placed: usize,
 }
@@ -355,14 +363,14 @@ struct Search<'a, 'h, 'b> {
 
 impl Search<'_, '_, '_> {
     fn run(mut self) -> SearchResult {
-        let start = Configuration { state: 0, base: 0, window: Vec::new(), used: Vec::new() };
+        let start = Configuration { state: 0, base: 0, window: SmallVec::new(), used: Vec::new() };
         let mut stack = vec![self.enter(start)];
         loop {
             let Some(frame) = stack.last_mut() else { return SearchResult::Violated };
             if frame.at.base as usize == self.plan.done.len() {
                 return SearchResult::Holds(self.order);
             }
-            let Some(choice) = frame.moves.pop() else {
+            let Some(choice) = self.next_move(frame) else {
                 let placed = frame.placed;
                 self.go_back(placed);
                 stack.pop();
@@ -450,16 +458,16 @@ impl Search<'_, '_, '_> {
             }
         };
         self.reached = self.reached.max(at.base);
-        let moves = self.moves(&at, candidates.0, candidates.1);
-        Frame { at, moves, placed }
+        let (open, horizon) = candidates;
+        Frame { at, calls: self.in_order(open), classes: self.plan.classes.len(), horizon, placed }
     }
 
     /// The completed calls that nothing else must precede, and the first return among those not placed.
-    fn candidates(&self, at: &Configuration) -> (Vec<usize>, u32) {
+    fn candidates(&self, at: &Configuration) -> (Calls, u32) {
         let calls = &self.plan.calls;
         let done = &self.plan.done;
         let mut horizon = OPEN;
-        let mut open = Vec::new();
+        let mut open = Calls::new();
         for call in at.base as usize..done.len() {
             if calls[done[call]].call > horizon {
                 break;
@@ -469,40 +477,45 @@ impl Search<'_, '_, '_> {
                 open.push(call);
             }
         }
-        open.retain(|&call| calls[done[call]].call <= horizon);
+        open.retain(|&mut call| calls[done[call]].call <= horizon);
         (open, horizon)
     }
 
-    fn moves(&mut self, at: &Configuration, mut open: Vec<usize>, horizon: u32) -> Vec<Move> {
+    /// The calls that are worth trying, the best last.
+    fn in_order(&self, mut open: Calls) -> Calls {
         let plan = self.plan;
-        let mut moves = Vec::with_capacity(open.len());
-        let mut uses = at.used.iter().peekable();
-        for (class, members) in plan.classes.iter().enumerate() {
-            let mut count = 0;
-            while uses.next_if(|&&c| c as usize == class).is_some() {
-                count += 1;
-            }
-            let available =
-                members.get(count).filter(|&&call| plan.calls[call].call <= horizon && self.leads_on(call));
-            let next = available.and_then(|&call| self.states.step(at.state, &plan.calls[call]));
-            // One that changes nothing explains nothing.
-            moves.extend(next.filter(|&next| next != at.state).map(|next| Move::Unknown(class, next)));
-            // The first of these moves will find that the memory is spent.
-            if !moves.is_empty() && self.states.bytes() > self.budget.memory_bytes {
-                return moves;
-            }
-        }
-        // The call to try first is last in the list. Calls that are known to have happened are tried before unknown calls.
         open.sort_by_key(|&call| std::cmp::Reverse(plan.rank[plan.done[call]]));
         // Of calls that are alike the one that returns first may as well be the first: the others can take its place later.
         let first =
             |at: usize| !open[at + 1..].iter().any(|&later| plan.alike[later] == plan.alike[open[at]]);
-        let tried: Vec<usize> = (0..open.len()).filter(|&at| first(at)).map(|at| open[at]).collect();
-        for call in tried.into_iter().filter(|&call| self.leads_on(plan.done[call])).collect::<Vec<_>>() {
-            let next = self.states.step(at.state, &plan.calls[plan.done[call]]);
-            moves.extend(next.map(|next| Move::Done(call, next)));
+        (0..open.len()).filter(|&at| first(at)).map(|at| open[at]).collect()
+    }
+
+    /// The best legal choice that is left. Most choices are never needed, so the model steps only now. Calls that are known to have
+    /// happened are tried before unknown calls.
+    fn next_move(&mut self, frame: &mut Frame) -> Option<Move> {
+        let (plan, at) = (self.plan, &frame.at);
+        while let Some(call) = frame.calls.pop() {
+            if self.leads_on(plan.done[call])
+                && let Some(next) = self.states.step(at.state, &plan.calls[plan.done[call]])
+            {
+                return Some(Move::Done(call, next));
+            }
         }
-        moves
+        while let Some(class) = frame.classes.checked_sub(1) {
+            frame.classes = class;
+            let uses = at.used.iter().filter(|&&used| used as usize == class).count();
+            if let Some(&call) = plan.classes[class].get(uses)
+                && plan.calls[call].call <= frame.horizon
+                && self.leads_on(call)
+                && let Some(next) = self.states.step(at.state, &plan.calls[call])
+                // One that changes nothing explains nothing.
+                && next != at.state
+            {
+                return Some(Move::Unknown(class, next));
+            }
+        }
+        None
     }
 
     fn spent(&mut self, depth: usize) -> Option<Cause> {
