@@ -1,8 +1,10 @@
 //! The command line: help, lists, the schema, and every kind of mistake. Nothing here starts a node.
 
+use std::io::Write;
 use std::path::Path;
+use std::process::Stdio;
 
-use crate::support::{Done, Place, finish, raftcheck};
+use crate::support::{Done, Place, ended, finish, raftcheck};
 
 fn typed(arguments: &[&str]) -> Done {
     finish(&mut raftcheck(arguments))
@@ -305,4 +307,12 @@ fn a_dry_run_reads_suites_and_starts_nothing() {
     typed(&["run", "--dry-run", "--cell", "no-such", "--out", out, suite]).exits(USAGE);
     typed(&["run", "--dry-run", "--keep-running", suite]).exits(USAGE);
     assert!(!Path::new(out).exists());
+}
+
+#[test]
+fn a_suite_may_come_through_a_pipe() {
+    let mut command = raftcheck(&["run", "/dev/stdin", "--dry-run"]);
+    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::null()).spawn().unwrap();
+    child.stdin.take().unwrap().write_all(include_bytes!("../../suites/partition.yaml")).unwrap();
+    assert_eq!(ended(&mut child).code(), Some(0));
 }

@@ -24,8 +24,16 @@ const MEASURED: [(&str, bool); 5] = [
     ("restarts", true),
     ("votes_at_once", true),
 ];
+/// The habits that the store file and the host decide.
+const STATED: [&str; 8] =
+    ["term", "commit", "last_index", "keeps", DISKS, "requests", "large_values", "takes_snapshots"];
 const ELECTS_ALONE: &str = "elects_alone";
 const DISKS: &str = "disks";
+
+/// The habits that a scenario can ask for.
+pub(crate) fn names() -> impl Iterator<Item = &'static str> {
+    STATED.into_iter().chain(MEASURED.map(|(name, _)| name)).filter(|name| *name != ELECTS_ALONE)
+}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Habits {

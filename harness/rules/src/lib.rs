@@ -1,6 +1,6 @@
 //! The scenarios of `raftcheck run rules`: one for each safety rule of Raft, on three nodes of any store that reports its leader.
 //!
-//! `raft.yaml` has their steps. A [`Checklist`] turns each into an ordinary suite for one store and its [`Habits`], so the usual reader
+//! `raft.yaml` has their steps, and users can write such a [`RuleFile`] too. A [`Checklist`] turns each into an ordinary suite for one store and its [`Habits`], so the usual reader
 //! checks it, and the usual commands replay and explain its runs.
 //! Invariant: a scenario branches on what the store was seen to do and on its store file, and never on its name.
 
@@ -13,17 +13,21 @@ mod habits;
 #[cfg(test)]
 mod tests;
 
+use std::sync::Arc;
+
+pub use file::RuleFile;
 pub use habits::Habits;
 use judge::{RuleOutcome, RuleVerdict};
 use stores::system::StoreFacts;
 use suite::{Problems, Replaced, Suite, Vocabulary};
+use yaml::tree::{MapEntry, YamlNode};
 
 /// The name of the suite. Each rule is a cell of it.
 pub const NAME: &str = "rules";
 /// The cell that measures the habits of a store.
 pub const HABITS: &str = "habits";
-/// A rule whose scenario needs disks that can fail.
-pub const NEEDS_DISKS: &str = "follower-sync";
+/// A built-in rule whose scenario needs disks that can fail.
+const NEEDS_DISKS: &str = "follower-sync";
 pub const NODES: u16 = 3;
 /// The text of `raft.yaml`.
 pub const TEXT: &str = include_str!("raft.yaml");
@@ -31,20 +35,10 @@ pub const TEXT: &str = include_str!("raft.yaml");
 const RECOVERY_FAILOVERS: u64 = 10;
 const RECOVERY_NS_MIN: u64 = 5_000_000_000;
 
-/// The names of the rules, in the order in which they run.
-pub fn names() -> impl Iterator<Item = &'static str> {
-    file::section("rules").entries().iter().map(|rule| rule.key.as_str())
-}
-
-/// The verdict on a rule whose scenario does not run.
-pub fn untested(name: &str, why: &str) -> RuleVerdict {
-    let says = file::rule(name).into_iter().flat_map(|rule| file::words(rule, "says")).collect();
-    RuleVerdict { name: name.to_owned(), says, outcome: RuleOutcome::NotTested { why: why.to_owned() } }
-}
-
 /// The rules for one store.
 #[derive(Clone)]
 pub struct Checklist {
+    pub files: Vec<Arc<RuleFile>>,
     /// The word for the store on the command line. `None` is the bundled one.
     pub store: Option<String>,
     pub sets: Vec<String>,
@@ -59,6 +53,8 @@ pub struct Scenario {
     pub suite: Suite,
     /// The suite as a file of its own.
     pub text: String,
+    /// The file of rules that it comes from.
+    pub file: String,
 }
 
 /// Why a scenario cannot run.
@@ -66,11 +62,23 @@ pub struct Scenario {
 pub enum Unfit {
     /// The store or the host lacks something. The text says what would help.
     Lacks(String),
-    /// A `--set` argument has a mistake.
+    /// The rule or a `--set` argument has a mistake.
     Invalid(Problems),
 }
 
 impl Checklist {
+    /// The names of the rules, in the order in which they run.
+    pub fn names(&self) -> impl Iterator<Item = &str> {
+        self.files.iter().flat_map(|file| file.names())
+    }
+
+    /// The verdict on a rule whose scenario does not run.
+    pub fn untested(&self, name: &str, why: &str) -> RuleVerdict {
+        let says =
+            self.rule(name).into_iter().flat_map(|(_, rule)| file::words(&rule.value, "says")).collect();
+        RuleVerdict { name: name.to_owned(), says, outcome: RuleOutcome::NotTested { why: why.to_owned() } }
+    }
+
     /// The habits that the store file shows. The others are those of Raft as in the paper, until a run has measured them.
     pub fn assumed_habits(&self) -> Result<Habits, Unfit> {
         let plain = format!("version: 1\nname: {NAME}\nsystem: {{ use: raftkv }}\nsteps: [wait: 1ms]\n");
@@ -78,16 +86,22 @@ impl Checklist {
         if let Some(why) = facts.and_then(|facts| self.obstacle(facts)) {
             return Err(Unfit::Lacks(why.to_owned()));
         }
-        Ok(Habits::of_store(&self.read(&plain)?.system.facts()))
+        Ok(Habits::of_store(&self.read(NAME, &plain, None)?.system.facts()))
     }
 
     /// The scenario whose run [`Habits::learn`] reads.
     pub fn measurement(&self, habits: &Habits) -> Result<Scenario, Unfit> {
-        self.fit(HABITS, file::section("habits"), habits)
+        self.fit(&RuleFile::built_in(), file::built_in(HABITS), habits)
+    }
+
+    /// A scenario that only a host with disks that can fail is able to run.
+    pub fn scenario_with_disks(&self, habits: &Habits) -> Option<Scenario> {
+        let built_in = Self { files: vec![RuleFile::built_in()], ..self.clone() };
+        built_in.scenario(NEEDS_DISKS, habits).ok()
     }
 
     pub fn scenario(&self, rule: &str, habits: &Habits) -> Result<Scenario, Unfit> {
-        let Some(scenario) = file::rule(rule) else {
+        let Some((file, scenario)) = self.rule(rule) else {
             return Err(Unfit::Lacks(format!("there is no rule `{rule}`")));
         };
         if habits.elects_without_majority() {
@@ -96,24 +110,34 @@ impl Checklist {
                     .to_owned(),
             ));
         }
-        match file::words(scenario, "needs").find(|habit| !habits.has(habit)) {
-            Some(habit) => Err(Unfit::Lacks(file::words(file::section("lacks"), habit).collect())),
-            None => self.fit(rule, scenario, habits),
+        match file::words(&scenario.value, "needs").find(|habit| !habits.has(habit)) {
+            Some(habit) => Err(Unfit::Lacks(file::words(&file::built_in("lacks").value, habit).collect())),
+            None => self.fit(file, scenario, habits),
         }
     }
 
-    fn fit(&self, cell: &str, scenario: &yaml::tree::YamlNode, habits: &Habits) -> Result<Scenario, Unfit> {
-        let text = fitting::text(cell, self.word(), scenario, habits);
-        let mut suite = self.read(&text)?;
+    fn rule(&self, name: &str) -> Option<(&RuleFile, &MapEntry)> {
+        self.files.iter().find_map(|file| Some((&**file, file.rule(name)?)))
+    }
+
+    fn fit(&self, file: &RuleFile, scenario: &MapEntry, habits: &Habits) -> Result<Scenario, Unfit> {
+        let tree = fitting::suite(file, scenario, self.word(), habits);
+        if !std::ptr::eq(file, &*RuleFile::built_in()) {
+            // Its mistakes are shown in the user's file, but the steps of a run have the lines of the text.
+            self.read(&file.file, &file.source, Some(&tree))?;
+        }
+        let text = fitting::text(&tree);
+        let mut suite = self.read(&file.file, &text, None)?;
         let recovery_ns = habits.failover_ns().saturating_mul(RECOVERY_FAILOVERS).max(RECOVERY_NS_MIN);
         suite.quiesce_ns = suite.quiesce_ns.max(recovery_ns);
         suite.fit_workload();
-        Ok(Scenario { suite, text })
+        Ok(Scenario { suite, text, file: file.file.clone() })
     }
 
-    fn read(&self, text: &str) -> Result<Suite, Unfit> {
+    fn read(&self, file: &str, text: &str, generated: Option<&YamlNode>) -> Result<Suite, Unfit> {
         let replaced = Replaced { store: self.store.as_deref(), nodes: Some(NODES), ..Replaced::default() };
-        let read = suite::read_file_for(replaced, NAME, text.as_bytes(), &self.sets, &self.vocabulary);
+        let read =
+            suite::read_generated(replaced, file, text.as_bytes(), &self.sets, &self.vocabulary, generated);
         read.map(|(mut file, _)| file.suites.swap_remove(0)).map_err(|problems| {
             match suite::scenario::Unfit::of(problems) {
                 suite::scenario::Unfit::Invalid(problems) => Unfit::Invalid(problems),

@@ -9,6 +9,9 @@
 # Slow timers last for 20 election timeouts, so a wait that relies on them has a limit of its own.
 # No step reads at a leader whose timers are slow, because a correct lease would then look broken.
 
+version: 1
+name: rules
+
 # The habits that a rule may need, each with what to say if the store lacks it.
 lacks:
   term: if the store is built on Raft, add `term` under `status` to its file, from a request and not from a command
@@ -17,6 +20,12 @@ lacks:
   keeps: "it restarts nodes, and the store file says `keeps: nothing`"
   requests: it needs 260 calls at once, and a client program takes a process for each. Describe `read` and `write` as requests
   restarts: a node that restarts without a leader does not answer `ready`. If it answers another request at once, name that one
+  last_index: add `last-index` under `status` to the store file
+  large_values: it writes values of 5000 bytes, which is more than `limits` in the store file allows
+  takes_snapshots: add `take-snapshot` under `actions` to the store file
+  pre_vote: it needs PreVote, and a node that was cut off raised its term
+  leads_alone: it needs a leader that stays one while it is cut off, and this one stepped down
+  votes_at_once: it needs nodes that vote right after a restart, and these did not
 
 # The sections of every scenario. A process may need seconds to start, whatever the failover time is.
 common: { attempts: 3, within: 8s 8 failovers, op-timeout: 1s 1 failover }

@@ -1,7 +1,5 @@
 use std::path::Path;
 
-use yaml::tree::{YamlNode, YamlValue};
-
 use super::*;
 
 const STORE: &str = "name: kv
@@ -17,7 +15,13 @@ fn checklist(store: &str) -> Checklist {
     let file = suite::read_store_file("kv.yaml", store.as_bytes(), Path::new("/"))
         .unwrap_or_else(|problems| panic!("{problems}"));
     let vocabulary = suite::with_store(suite::vocabulary(), "kv.yaml", file.description);
-    Checklist { store: Some("kv.yaml".to_owned()), sets: Vec::new(), vocabulary, nodes: None }
+    Checklist {
+        files: vec![RuleFile::built_in()],
+        store: Some("kv.yaml".to_owned()),
+        sets: Vec::new(),
+        vocabulary,
+        nodes: None,
+    }
 }
 
 /// The reason why a rule is not tested.
@@ -29,32 +33,19 @@ fn lack(checklist: &Checklist, rule: &str) -> Option<String> {
     }
 }
 
-fn add_habits(node: &'static YamlNode, named: &mut Vec<&'static str>) {
-    named.extend(["needs", "only-if", "unless"].into_iter().flat_map(|key| file::words(node, key)));
-    match &node.value {
-        YamlValue::List(items) => items.iter().for_each(|item| add_habits(item, named)),
-        _ => node.entries().iter().for_each(|entry| add_habits(&entry.value, named)),
-    }
-}
-
 #[test]
 fn every_scenario_is_a_suite_whichever_habit_the_store_has_or_lacks() {
     let checklist = checklist(STORE);
     let usual = checklist.assumed_habits().unwrap();
-    let mut named = Vec::new();
-    ["habits", "procedures", "rules"]
-        .into_iter()
-        .for_each(|section| add_habits(file::section(section), &mut named));
-    named.sort_unstable();
-    named.dedup();
-    for habit in named {
+    for habit in habits::names() {
+        assert!(file::built_in("lacks").value.entry(habit).is_some(), "{habit}");
         assert!(usual.has(habit) || habit == "pre_vote", "nothing finds the habit `{habit}`");
         let mut habits = usual.clone();
         if !habits.names.remove(habit) {
             habits.names.insert(habit);
         }
         assert!(checklist.measurement(&habits).is_ok(), "{habit}");
-        for rule in names() {
+        for rule in checklist.names() {
             match checklist.scenario(rule, &habits) {
                 Ok(Scenario { text, .. }) => {
                     assert!(text.contains("label: reached"), "{rule} without {habit}")
@@ -71,7 +62,7 @@ fn the_text_of_a_scenario_stands_alone_with_the_measured_times() {
     let checklist = checklist(STORE);
     let mut habits = checklist.assumed_habits().unwrap();
     habits.set_failover(10_000_000_000);
-    let Scenario { suite, text } = checklist.scenario("vote", &habits).unwrap();
+    let Scenario { suite, text, .. } = checklist.scenario("vote", &habits).unwrap();
     let again = suite::read("suite.yaml", text.as_bytes(), &[], &checklist.vocabulary).unwrap();
     assert_eq!((again.title(), &again.script), ("rules/vote".to_owned(), &suite.script));
     assert_eq!(again.script.unwrap().op_timeout_ns, 14_000_000_000);
@@ -101,10 +92,74 @@ fn a_rule_that_cannot_run_names_what_would_help() {
 fn each_rule_has_its_answer_two_sentences_and_a_row_in_the_manual() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let page = std::fs::read_to_string(root.join("docs/reference/gate.md")).unwrap();
-    for name in names() {
-        let text = |key| String::from_iter(file::words(file::rule(name).unwrap(), key));
+    for MapEntry { key: name, value: rule, .. } in file::built_in("rules").value.entries() {
+        let text = |key| String::from_iter(file::words(rule, key));
         assert!(root.join(format!("suites/questions/{}.yaml", text("question"))).is_file(), "{name}");
         assert_eq!(text("must").split(". ").count(), 2, "{name}");
         assert!(page.contains(&format!("\n| `{name}` |")), "{name}");
     }
+}
+
+const OWN: &str = "version: 1
+name: own
+procedures:
+  restart-all: { steps: [restart: all] }
+rules:
+  restarts:
+    says: A write survives 2 failovers.
+    must: Keep it.
+    needs: term
+    steps:
+      - call: settle
+      - { call: restart-all, only-if: pre_vote }
+      - { wait: 2 failovers, unless: pre_vote, label: reached }
+";
+
+fn own(text: &str) -> Result<Checklist, Problems> {
+    Ok(Checklist { files: vec![RuleFile::read("own.yaml", text.as_bytes(), &[])?], ..checklist(STORE) })
+}
+
+#[test]
+fn a_rule_of_the_user_branches_on_the_habits_and_calls_both_kinds_of_procedure() {
+    let checklist = own(OWN).unwrap();
+    let mut habits = checklist.assumed_habits().unwrap();
+    let Scenario { suite, text, .. } = checklist.scenario("restarts", &habits).unwrap();
+    assert_eq!(suite.title(), "own/restarts");
+    assert!(
+        text.contains("- wait: 2s\n") && text.contains("2 failovers.") && !text.contains("restart-all"),
+        "{text}"
+    );
+    habits.names.insert("pre_vote");
+    let text = checklist.scenario("restarts", &habits).unwrap().text;
+    assert!(
+        text.contains("restart: all") && text.contains("  settle:") && !text.contains("wait: 2s"),
+        "{text}"
+    );
+}
+
+#[test]
+fn a_mistake_in_a_rule_of_the_user_is_shown_at_its_line() {
+    for (right, wrong, line, message) in [
+        ("only-if: pre_vote", "only-if: prevote", 12, "there is no habit `prevote`"),
+        ("call: settle", "call: setle", 11, "`setle`"),
+        ("wait: 2 failovers", "wiat: 2 failovers", 13, "`wiat`"),
+        ("  restarts:", "  vote:", 6, "`rules` also has a rule `vote`"),
+        ("needs: term", "system: { nodes: 5 }", 9, "a rule has no key `system`"),
+        ("    must: Keep it.\n", "", 6, "has no `must`"),
+        ("name: own", "name: own\nsteps: []", 3, "has no key `steps`"),
+    ] {
+        let fitted = own(&OWN.replace(right, wrong)).map_err(Unfit::Invalid).and_then(|checklist| {
+            checklist.scenario("restarts", &checklist.assumed_habits()?).map(|scenario| scenario.text)
+        });
+        let Err(Unfit::Invalid(problems)) = fitted else { panic!("{wrong}: {fitted:?}") };
+        let first = &problems.located()[0];
+        assert!(first.line == line && first.message.contains(message), "{problems}");
+    }
+}
+
+#[test]
+fn the_built_in_rules_name_only_habits_that_exist() {
+    let mut out = yaml::diagnostics::Diagnostics::default();
+    file::check_habits(&RuleFile::built_in().root, &mut out);
+    assert!(out.is_empty(), "{}", out.into_problems(NAME, TEXT.to_owned(), &[]));
 }

@@ -355,7 +355,7 @@ fn calls(
         },
     };
     let Some(mut read) = tree::parse(&format!("{{ {wanted} }}"), &mut Diagnostics::default()) else { return };
-    move_to(&mut read, place);
+    read.move_to(place);
     let YamlValue::Map(new) = read.value else { return };
     entries.retain(|entry| {
         CLIENTS.contains(&entry.key.as_str()) && new.iter().all(|other| other.key != entry.key)
@@ -413,7 +413,6 @@ fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) 
     }
 }
 
-/// Lets a part that the suite file does not have point at a place that it has.
 /// Leaves faults out that cannot be done to the store.
 fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabulary, notes: &mut Vec<String>) {
     let Some(faults) = suite.iter_mut().find(|entry| entry.key == "faults") else { return };

@@ -38,7 +38,7 @@ pub use audit::{AUDIT, AuditUse, WORKLOADS_WITH_PLAIN_KEYS};
 pub use bundled::built_in_systems;
 use checker::params::{Params, Setting};
 pub use claim::{Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, ProgressKind, RunSection, When};
-pub use decode::{BESIDE, read_lists, read_steps, speed, verb_name};
+pub use decode::{BESIDE, drop_uncalled, read_lists, read_steps, speed, unknown as unknown_name, verb_name};
 use diagnostics::Diagnostics;
 pub use diagnostics::{Colour, Diagnostic, Located, Problems, Severity, SourceSpan, SourceText};
 pub use entries::{
@@ -116,9 +116,24 @@ pub fn read_file_for(
     if scenario::is_scenario(bytes) {
         return scenario::fit_all(replaced, file, bytes, sets, vocabulary);
     }
+    read_generated(replaced, file, bytes, sets, vocabulary, None)
+}
+
+/// As [`read_file_for`], but it reads the tree that was `generated` from the file, if there is one. Its places are in that file.
+pub fn read_generated(
+    replaced: Replaced<'_>,
+    file: &str,
+    bytes: &[u8],
+    sets: &[String],
+    vocabulary: &Vocabulary,
+    generated: Option<&tree::YamlNode>,
+) -> Result<(SuiteFile, Vec<String>), Problems> {
     let mut notes = Vec::new();
     let mut named_checks = Vec::new();
     let adapt = |root: &mut tree::YamlNode| {
+        if let Some(generated) = generated {
+            root.clone_from(generated);
+        }
         let store = replaced.store.and_then(|name| vocabulary.system(name));
         if store.is_some() {
             named_checks = adapt::checks_for_any_store(root);

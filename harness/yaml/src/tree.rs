@@ -70,6 +70,21 @@ impl YamlNode {
         self.entries().iter().find(|entry| entry.key == key)
     }
 
+    /// Lets a part that a file does not have point at a place that it has.
+    pub fn move_to(&mut self, place: &SourceSpan) {
+        self.place = place.clone();
+        match &mut self.value {
+            YamlValue::Map(entries) => {
+                for entry in entries {
+                    entry.key_place = place.clone();
+                    entry.value.move_to(place);
+                }
+            }
+            YamlValue::List(items) => items.iter_mut().for_each(|item| item.move_to(place)),
+            YamlValue::Scalar(_) | YamlValue::Null => {}
+        }
+    }
+
     /// Names the kind of this value, for "expected a duration, not a list".
     pub fn kind(&self) -> &'static str {
         match self.value {

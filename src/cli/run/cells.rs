@@ -13,13 +13,16 @@ use super::sources::LoadedSuite;
 pub(super) fn choose(
     loaded: Vec<LoadedSuite>,
     names: &[String],
-    further: Vec<&str>,
+    further: &[String],
 ) -> Result<Vec<LoadedSuite>, Failure> {
     if names.is_empty() {
         return Ok(loaded);
     }
-    let cells: BTreeSet<&str> =
-        loaded.iter().filter_map(|loaded| loaded.suite.cell.as_deref()).chain(further).collect();
+    let cells: BTreeSet<&str> = loaded
+        .iter()
+        .filter_map(|loaded| loaded.suite.cell.as_deref())
+        .chain(further.iter().map(String::as_str))
+        .collect();
     if let Some(unknown) = names.iter().find(|name| !cells.contains(name.as_str())) {
         let near = cells.iter().max_by(|one, other| {
             strsim::jaro_winkler(one, unknown).total_cmp(&strsim::jaro_winkler(other, unknown))

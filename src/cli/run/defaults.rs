@@ -7,6 +7,7 @@ use suite::Replaced;
 use util::exit::Failure;
 
 use super::Args;
+use super::sources::Source;
 use crate::cli::{builtin_suites, default_store, stores};
 
 /// The suites of `raftcheck run` without arguments. The rules come before them, and the optional suites after them.
@@ -18,9 +19,7 @@ pub(super) fn apply(mut args: Args) -> Result<Args, Failure> {
         args.paths = gate(&args, &store)?;
         args.store = Some(store);
         args.is_gate = true;
-    } else if args.store.is_none()
-        && args.paths.iter().all(|path| builtin_suites::is_meant(path) || builtin_suites::means_rules(path))
-    {
+    } else if args.store.is_none() && args.paths.iter().all(|path| names_no_store(path)) {
         let names = Vec::from_iter(args.paths.iter().map(|path| path.display().to_string()));
         args.store = default_store::instead_of_bundled(&format!("run {} --store", names.join(" ")))?;
     }
@@ -28,6 +27,12 @@ pub(super) fn apply(mut args: Args) -> Result<Args, Failure> {
         return Err(Failure::usage("--workload needs --store. Otherwise, change `workload` in the suite"));
     }
     Ok(args)
+}
+
+fn names_no_store(path: &Path) -> bool {
+    builtin_suites::is_meant(path)
+        || builtin_suites::means_rules(path)
+        || Source::File(path.to_owned()).has_rules()
 }
 
 /// The suites of the gate that this store can run. One node has no partition, for example.

@@ -28,8 +28,6 @@ pub(super) fn report(
     let mut report = GateReport::default();
     untested.into_iter().for_each(|rule| report.add_rule(rule));
     judged.iter().for_each(|run| report.add_run(run));
-    let position = |name: &str| rules::names().position(|known| known == name);
-    report.rules.sort_by_key(|rule| position(&rule.name));
     let own = Vec::from_iter(loaded.iter().filter(|loaded| args.is_gate && !loaded.is_found));
     let Some(first) = own.first() else { return report };
     let has_run =

@@ -36,7 +36,7 @@ use report::{OutputFormat, terminal};
 use runs::part::Part;
 use runs::random_seed;
 use share::Share;
-use sources::LoadedSuite;
+use sources::{LoadedSuite, Source};
 use suite::Replaced;
 use util::exit::{Exit, Failure};
 
@@ -152,8 +152,12 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let args = &defaults::apply(with_suites_after_dashes(args.clone()))?;
     let part_file =
         args.part.filter(|_| !args.dry_run).map(|part| PartFile::begin(args, part)).transpose()?;
-    let mut rules = Rules::of(args)?;
-    let mut loaded = wanted(args, rules.as_mut())?;
+    let files =
+        Vec::from_iter(args.paths.iter().filter(|path| !super::builtin_suites::means_rules(path)).cloned());
+    let mut sources = sources::of(&files)?;
+    let mut rules = Rules::of(args, &mut sources)?;
+    let rule_names = rules.as_ref().map(Rules::names).unwrap_or_default();
+    let mut loaded = wanted(args, &sources, rules.as_mut())?;
     let (found, left_out) = gate::kept_suites(args, &loaded)?;
     loaded.splice(..0, found);
     program::must_exist(&args.command)?;
@@ -177,7 +181,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let reporter = args.output.reporter(jobs::of(&ready, first, &share).len());
     let mut measurements = Measurements::new(args, &loaded, first, reporter.as_ref());
     measurements.fit(&mut ready);
-    let untested = rules.map(|rules| rules.fit(&mut ready, &mut measurements)).unwrap_or_default();
+    let untested =
+        rules.map(|rules| rules.fit(&mut ready, &mut measurements)).transpose()?.unwrap_or_default();
     untested.iter().filter(|_| !interrupt::interrupted()).for_each(|rule| reporter.left_out(rule));
     let jobs = jobs::of(&ready, first, &share);
     if jobs.is_empty() && not_run.is_empty() && untested.is_empty() {
@@ -191,7 +196,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let reviews = kept::retest(args, &ready, &mut judged, reporter.as_ref());
     kept::print(&reviews, args.output.format);
     let kept = left_out.map(|left_out| tally(args, &loaded, &judged, left_out)).unwrap_or_default();
-    let gate = gaps::report(args, &loaded, untested, &judged);
+    let mut gate = gaps::report(args, &loaded, untested, &judged);
+    gate.rules.sort_by_key(|rule| rule_names.iter().position(|name| *name == rule.name));
     if args.part.is_none() {
         gaps::save(&args.out, &gate);
     }
@@ -283,14 +289,12 @@ fn with_suites_after_dashes(mut args: Args) -> Args {
 }
 
 /// The suites and cells that are asked for, if the other arguments fit them.
-fn wanted(args: &Args, rules: Option<&mut Rules>) -> Result<Vec<LoadedSuite>, Failure> {
+fn wanted(args: &Args, sources: &[Source], rules: Option<&mut Rules>) -> Result<Vec<LoadedSuite>, Failure> {
     let replaced = Replaced { workload: args.workload.as_deref(), nodes: args.nodes, ..Replaced::default() };
-    let files =
-        Vec::from_iter(args.paths.iter().filter(|path| !super::builtin_suites::means_rules(path)).cloned());
-    let mut loaded = sources::load(&sources::of(&files)?, &args.set, args.store.as_deref(), replaced)?;
+    let mut loaded = sources::load(sources, &args.set, args.store.as_deref(), replaced)?;
     loaded.extend(optional::suites(args, &loaded)?);
-    let names = rules.as_ref().map(|_| ::rules::names()).into_iter().flatten().collect();
-    let mut loaded = cells::choose(loaded, &args.cell, names)?;
+    let names = rules.as_deref().map(Rules::names).unwrap_or_default();
+    let mut loaded = cells::choose(loaded, &args.cell, &names)?;
     loaded.iter_mut().try_for_each(|loaded| load::replace(args, loaded))?;
     if let Some(rules) = rules {
         loaded.splice(..0, rules.suites(&args.cell)?);

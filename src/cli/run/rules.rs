@@ -1,17 +1,17 @@
-//! The built-in suite `rules`: its cells, and the measurements that fit them to the store.
+//! The built-in suite `rules` and the user's files of rules: their cells, and the measurements that fit them to the store.
 //!
 //! Invariant: every rule that the command asks for either runs, or is reported as not tested with a reason.
 
 use judge::{Check, RuleVerdict, clause};
 use report::terminal;
-use rules::{Checklist, Habits, Scenario, Unfit};
+use rules::{Checklist, Habits, RuleFile, Scenario, Unfit};
 use rundir::Lack;
 use runs::run_files;
-use suite::{Replaced, Suite};
+use suite::{Problems, Replaced, Suite};
 use util::exit::{Exit, Failure};
 
 use super::failover::Measurements;
-use super::sources::{GatePart, LoadedSuite};
+use super::sources::{GatePart, LoadedSuite, Source};
 use super::{Args, Job, jobs};
 use crate::cli::{builtin_suites, failure, stores};
 use crate::interrupt::{self, runner};
@@ -22,9 +22,14 @@ pub(super) struct Rules {
 }
 
 impl Rules {
-    /// `None` unless the command runs the rules.
-    pub(super) fn of(args: &Args) -> Result<Option<Self>, Failure> {
-        if !args.is_gate && !args.paths.iter().any(|path| builtin_suites::means_rules(path)) {
+    /// Takes the files of rules out of `sources`. `None` if the command runs no rule.
+    pub(super) fn of(args: &Args, sources: &mut Vec<Source>) -> Result<Option<Self>, Failure> {
+        let has_built_in = args.is_gate || args.paths.iter().any(|path| builtin_suites::means_rules(path));
+        let mut files = Vec::from_iter(has_built_in.then(RuleFile::built_in));
+        for source in sources.extract_if(.., |source| source.has_rules()) {
+            files.push(RuleFile::read(&source.name(), &source.read()?, &files).map_err(printed)?);
+        }
+        if files.is_empty() {
             return Ok(None);
         }
         let store = args.store.as_ref().map(|path| path.display().to_string());
@@ -32,21 +37,24 @@ impl Rules {
         if let (Some(path), Some(name)) = (&args.store, &store) {
             vocabulary = stores::with_file(vocabulary, path, name)?;
         }
-        let checklist = Checklist { store, sets: args.set.clone(), vocabulary, nodes: args.nodes };
+        let checklist = Checklist { files, store, sets: args.set.clone(), vocabulary, nodes: args.nodes };
         Ok(Some(Self { checklist, untested: Vec::new() }))
+    }
+
+    pub(super) fn names(&self) -> Vec<String> {
+        self.checklist.names().map(str::to_owned).collect()
     }
 
     /// The scenarios of these cells, or of all, as they are before anything is measured.
     pub(super) fn suites(&mut self, cells: &[String]) -> Result<Vec<LoadedSuite>, Failure> {
         let mut suites = Vec::new();
-        for name in rules::names().filter(|name| cells.is_empty() || cells.iter().any(|cell| cell == name)) {
+        for name in
+            self.checklist.names().filter(|name| cells.is_empty() || cells.iter().any(|cell| cell == name))
+        {
             match self.checklist.assumed_habits().and_then(|habits| self.checklist.scenario(name, &habits)) {
                 Ok(scenario) => suites.push(loaded(scenario)),
-                Err(Unfit::Lacks(why)) => self.untested.push(rules::untested(name, &why)),
-                Err(Unfit::Invalid(problems)) => {
-                    failure::print_problems(&problems);
-                    return Err(failure::printed(Exit::Usage));
-                }
+                Err(Unfit::Lacks(why)) => self.untested.push(self.checklist.untested(name, &why)),
+                Err(Unfit::Invalid(problems)) => return Err(printed(problems)),
             }
         }
         Ok(suites)
@@ -63,27 +71,27 @@ impl Rules {
         mut self,
         ready: &mut Vec<(LoadedSuite, String)>,
         measurements: &mut Measurements<'_>,
-    ) -> Vec<RuleVerdict> {
+    ) -> Result<Vec<RuleVerdict>, Failure> {
         let Some((first, version)) = ready.iter().find(|(loaded, _)| loaded.part == GatePart::Rule) else {
-            return self.untested;
+            return Ok(self.untested);
         };
         let habits = self.measure(&first.suite, version, measurements);
-        ready.retain_mut(|(entry, _)| {
-            let Some(name) = entry.suite.cell.clone().filter(|_| entry.part == GatePart::Rule) else {
-                return true;
+        for (entry, version) in std::mem::take(ready) {
+            let Some(name) = entry.suite.cell.as_ref().filter(|_| entry.part == GatePart::Rule) else {
+                ready.push((entry, version));
+                continue;
             };
-            let fitted =
-                habits.clone().and_then(|habits| self.checklist.scenario(&name, &habits).map_err(reason));
-            match fitted {
-                Ok(scenario) => *entry = loaded_like(scenario, &entry.suite),
-                Err(why) => {
-                    self.untested.push(rules::untested(&name, &why));
-                    return false;
-                }
+            match habits
+                .clone()
+                .map_err(Unfit::Lacks)
+                .and_then(|habits| self.checklist.scenario(name, &habits))
+            {
+                Ok(scenario) => ready.push((loaded_like(scenario, &entry.suite), version)),
+                Err(Unfit::Lacks(why)) => self.untested.push(self.checklist.untested(name, &why)),
+                Err(Unfit::Invalid(problems)) => return Err(printed(problems)),
             }
-            true
-        });
-        self.untested
+        }
+        Ok(self.untested)
     }
 
     /// `Err` says why no rule can be tested. `like` is the suite of a rule.
@@ -96,7 +104,7 @@ impl Rules {
         let mut habits = self.checklist.assumed_habits().map_err(reason)?;
         let base = self.suite_with_clients(like).ok_or("the suite `partition` does not fit this store")?;
         habits.set_failover(measurements.failover(&base, version).map_err(|why| clause(&why))?);
-        if let Ok(scenario) = self.checklist.scenario(rules::NEEDS_DISKS, &habits)
+        if let Some(scenario) = self.checklist.scenario_with_disks(&habits)
             && let Ok(Some((Lack::Disks, _))) = runner().host_lack(&scenario.suite)
         {
             habits.do_without_disks();
@@ -138,15 +146,19 @@ impl Rules {
             suite::read_file_for(replaced, rules::NAME, partition.text.as_bytes(), sets, vocabulary).ok()?;
         let mut suite = Suite { system: like.system.clone(), ..file.suites.swap_remove(0) };
         suite.fit_workload();
-        Some(loaded(Scenario { suite, text: partition.text.to_owned() }))
+        Some(loaded(Scenario { suite, text: partition.text.to_owned(), file: rules::NAME.to_owned() }))
     }
 }
 
-fn loaded(Scenario { suite, text }: Scenario) -> LoadedSuite {
-    let name = || rules::NAME.to_owned();
+fn printed(problems: Problems) -> Failure {
+    failure::print_problems(&problems);
+    failure::printed(Exit::Usage)
+}
+
+fn loaded(Scenario { suite, text, file }: Scenario) -> LoadedSuite {
     LoadedSuite {
-        file: name(),
-        word: name(),
+        word: util::shell::quote(&file),
+        file,
         text: text.into(),
         suite,
         is_found: false,

@@ -108,7 +108,7 @@ fn search(directory: &Path, found: &mut Vec<PathBuf>) -> io::Result<()> {
 
 impl Source {
     /// The name in messages.
-    fn name(&self) -> String {
+    pub(super) fn name(&self) -> String {
         match self {
             Source::File(path) | Source::WithStore { file: path, .. } => path.display().to_string(),
             Source::BuiltinSuite(suite) => suite.name().to_owned(),
@@ -122,7 +122,13 @@ impl Source {
         }
     }
 
-    fn read(&self) -> Result<Vec<u8>, Failure> {
+    /// Whether it is a file of rules. A pipe is taken for a suite, because it can be read only once.
+    pub(super) fn has_rules(&self) -> bool {
+        matches!(self, Source::File(path) if path.is_file())
+            && self.read().is_ok_and(|bytes| rules::RuleFile::is_one(&bytes))
+    }
+
+    pub(super) fn read(&self) -> Result<Vec<u8>, Failure> {
         match self {
             Source::BuiltinSuite(suite) => Ok(suite.text.as_bytes().to_owned()),
             Source::File(path) | Source::WithStore { file: path, .. } => {

@@ -22,7 +22,7 @@ mod thresholds;
 mod workload;
 mod writes;
 
-pub(super) use called::drop_uncalled;
+pub use called::drop_uncalled;
 pub(super) use checks::TIMEOUT;
 pub(super) use faults::{FaultsSection, SectionPresence, WEIGHT_MAX, fault};
 use feasible::Draft;
@@ -370,7 +370,7 @@ fn named<'n>(node: &'n YamlNode, what: &str, example: &str, out: &mut Diagnostic
 }
 
 /// A name that the vocabulary does not have.
-fn unknown(place: &SourceSpan, what: &str, name: &str, known: &[&str]) -> Diagnostic {
+pub fn unknown(place: &SourceSpan, what: &str, name: &str, known: &[&str]) -> Diagnostic {
     if name.contains(',') && name.split(',').all(|name| known.contains(&name.trim())) {
         let message = format!("this is one text, and no list of {what}s");
         return Diagnostic::new(place.clone(), message).label(format!("write `[{name}]`"));

@@ -10,7 +10,7 @@ use super::calls::StoreCalls;
 use super::failovers::{self, FAILOVER_NS_MIN};
 use super::outline::{self, ParsedScenario, SITUATION};
 use super::{Case, Fitted, Majority, SECTION, ScenarioSource, Situation, Topic, Unfit, size};
-use crate::adapt::{self, entry_mut, move_to, scalar_at};
+use crate::adapt::{self, entry_mut, scalar_at};
 use crate::diagnostics::{Diagnostic, Diagnostics, Problems, SourceSpan};
 use crate::entries::{SystemEntry, Vocabulary};
 use crate::model::{FaultPlan, Suite, SuiteFile};
@@ -152,7 +152,7 @@ impl Fitter<'_> {
         let mut root = decode::tree_of_cell(&root, &cell, out)?;
 
         let mut defaults = tree::parse(DEFAULTS, out)?;
-        move_to(&mut defaults, &self.place());
+        defaults.move_to(&self.place());
         let before = remove(&mut defaults, "before")?;
         let after = remove(&mut defaults, "after")?;
         let steps = match entry_mut(&mut root, &["steps"]).map(|steps| &mut steps.value) {

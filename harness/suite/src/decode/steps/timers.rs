@@ -79,7 +79,7 @@ impl<'n> Reader<'_, 'n> {
         out: &mut Diagnostics,
     ) -> Option<FaultUse> {
         let mut settings = tree::parse(settings, out)?;
-        crate::adapt::move_to(&mut settings, given.place);
+        settings.move_to(given.place);
         let named = Named { name, place: given.place, settings: Some(&settings) };
         named_fault(Place::Scenario { has_actor: false }, &named, self.system, self.vocabulary, out)
     }
