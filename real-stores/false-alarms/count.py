@@ -110,6 +110,9 @@ class Benchmark:
                 raise
             finally:
                 note(command=command, code=child.wait())
+        if part.kind == "gate" and child.returncode == 0:
+            # The runs of one gate on etcd take 4 GB, and a pass leaves nothing to trace.
+            shutil.rmtree(folder / "runs", ignore_errors=True)
 
     def read(self, part: Part) -> Tally:
         folder = self.out / part.folder

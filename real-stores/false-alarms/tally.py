@@ -16,6 +16,8 @@ Tracer = Callable[[Group], Bug | None]
 
 # A hunt gives all of these harms the symptom `wrong-value`.
 HARMS_OF_VALUES = {"lost-write", "wrong-replica", "diverged-replicas", "duplicate-update", "stale-read", "wrong-value"}
+# The classes of the faults that the scenarios of the rules inject by plain steps.
+STEP_CLASSES = {"kill": "kill", "power-loss": "power-failure", "pause": "pause", "partition": "network", "cut": "network"}
 # The largest shares of runs without a verdict. The first is that of `hunt` itself.
 # A suite is often vacuous by chance, when none of its few faults has hit the leader.
 UNDECIDED_EPISODES = 1 / 4
@@ -91,13 +93,18 @@ def symptom_of(check: Json) -> str:
 
 def is_traced(run: Json, check: Json, bug_of: Tracer) -> bool:
     """Nobody has reduced the faults of a suite, so a bug matches if some of them are its trigger."""
-    cause = {"id": "", "weight": "", "symptom": symptom_of(check), "needs": [], "workloads": [], "first_after_seconds": 0}
+    cause = {"id": "", "weight": "", "symptom": symptom_of(check), "needs": [], "first_after_seconds": 0}
+    harms = [other.get("harm") for other in run.get("checks", []) if other["verdict"]["verdict"] == "violated"]
+    cause["anomaly"] = next((harm for harm in ("lost-write", "stale-read") if harm in harms), "")
+    # The proof stands in for the calls that a reduced suite would still make.
+    cause["workloads"] = [evidence["what"] for evidence in check["verdict"].get("evidence", [])]
     violated = [[check["name"], check["verdict"]["summary"]]]
     group = Group.of({"cause": cause, "directory": run["directory"], "violated": violated})
     if check["name"] == "recovers":
         group = replace(group, is_unreduced_outage=True, symptom="node-stays-down" if group.absent_node else group.symptom)
-    classes = sorted(run["exercised"].get("classes", {}))
-    sizes = range(1, len(classes) + 1) if classes else [0]
+    verbs = (step["step"].partition(":")[0] for step in run.get("steps", []) if step["came"] == "done")
+    classes = sorted({*run["exercised"].get("classes", {}), *(STEP_CLASSES[verb] for verb in verbs if verb in STEP_CLASSES)})
+    sizes = range(0 if check.get("harm") in HARMS_OF_VALUES or not classes else 1, len(classes) + 1)
     triggers = (trigger for size in sizes for trigger in itertools.combinations(classes, size))
     return any(bug_of(replace(group, needs=trigger)) for trigger in triggers)
 

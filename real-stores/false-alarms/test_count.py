@@ -120,6 +120,12 @@ class Suites(unittest.TestCase):
         self.assertEqual(suites(run("differs", "kill pause", stale_read="")).traced, 1)
         self.assertEqual(suites(run("differs", "", stale_read="")).traced, 0)
 
+    def test_the_steps_of_a_scenario_count_as_faults(self) -> None:
+        def traced(step: str) -> int:
+            return suites({**run("differs", "", linearizable="x"), "steps": [{"step": step, "came": "done"}]}).traced
+
+        self.assertEqual([traced("kill: n1"), traced("pause: n1")], [1, 0])
+
     def test_each_violated_check_needs_a_match(self) -> None:
         self.assertEqual(suites(run("differs", stale_read="", commit_advances="")).exit_code(), 1)
 
