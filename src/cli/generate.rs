@@ -126,7 +126,7 @@ fn settings(args: &HistoryArgs) -> Settings {
         model: match args.model {
             ModelOption::Of(specification) => specification,
             // Transactions have a generator of their own, to which the model means nothing.
-            ModelOption::Auto | ModelOption::ListAppend => Specification::Append,
+            ModelOption::Auto | ModelOption::ListAppend | ModelOption::RwRegister => Specification::Append,
         },
         operations: args.operations,
         clients: args.clients,

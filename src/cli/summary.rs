@@ -81,6 +81,13 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if !runs.is_empty() {
         ci::add_runs(&mut document, &runs, verdict);
     }
+    let crash_notes = Vec::from_iter(runs.iter().flat_map(|run| {
+        run.exercised.crash_notes.iter().map(|note| format!("{} seed {}: {note}", run.suite, run.seed))
+    }));
+    if !crash_notes.is_empty() {
+        document.paragraph("Crashes and exits that failed no check:");
+        document.output(&crash_notes.join("\n"));
+    }
     if !kept_suites.is_empty() {
         document.output(&kept_suites.text("ran"));
     }

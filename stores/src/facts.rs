@@ -67,7 +67,7 @@ pub struct StoreFacts {
     /// How long the store may take to acknowledge writes again, if that is stated.
     pub recovery: Option<Duration>,
     /// Whether the crash of any process of a node violates `nodes-stay-up`.
-    pub crash_is_violation: bool,
+    pub crashes: Crashes,
 
     // What its nodes report.
     pub events: ToldEvents,
@@ -328,4 +328,15 @@ impl Speaker {
             Speaker::BuiltIn => None,
         }
     }
+}
+
+/// What fails a run, beside the exit of a node's first process.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Crashes {
+    /// The report of a sanitizer, and a process that the processor has stopped, as by SIGSEGV.
+    #[default]
+    Defects,
+    Note,
+    /// Also a process that has aborted.
+    Violation,
 }

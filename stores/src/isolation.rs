@@ -27,14 +27,14 @@ pub struct SqlFacts {
     /// `None`: the default of the server.
     pub level: Option<Level>,
     pub reads: Reads,
-    /// Whether only one node takes writes at a time, as far as the store file shows that.
+    /// Whether the store file shows that only one of several nodes takes writes at a time.
     pub has_one_primary: bool,
     /// The promises that the store file states for single levels.
     pub stated: Vec<(Level, String)>,
 }
 
 impl SqlFacts {
-    fn derived_promise(&self, level: Option<Level>, reads: Reads) -> &'static str {
+    fn derived_promise(&self, level: Option<Level>, reads: Reads, nodes: u16) -> &'static str {
         match (self.dialect, level, reads) {
             (Dialect::MySql, Some(Level::ReadUncommitted), _) => "read-uncommitted",
             // A replica may show commits in another order than its primary, which is a long fork.
@@ -42,7 +42,9 @@ impl SqlFacts {
             (Dialect::PostgreSql, Some(Level::RepeatableRead), _) => "snapshot-isolation",
             (Dialect::PostgreSql, Some(Level::Serializable), _) => "serializable",
             // InnoDB takes read locks for it, and those hold at one node only.
-            (Dialect::MySql, Some(Level::Serializable), _) if self.has_one_primary => "serializable",
+            (Dialect::MySql, Some(Level::Serializable), _) if self.has_one_primary || nodes == 1 => {
+                "serializable"
+            }
             // The REPEATABLE READ of InnoDB loses updates.
             _ => "read-committed",
         }
@@ -50,15 +52,15 @@ impl SqlFacts {
 }
 
 impl StoreFacts {
-    /// The level that the check `isolation` demands of a workload with these options. `None`: the strictest.
-    pub fn promised_isolation(&self, options: TransactionOptions) -> Option<String> {
+    /// The level that the check `isolation` demands of a workload with these options, on this many nodes. `None`: the strictest.
+    pub fn promised_isolation(&self, options: TransactionOptions, nodes: u16) -> Option<String> {
         let Some(sql) = &self.sql else { return self.isolation.clone() };
         let (level, reads) = (options.level.or(sql.level), options.reads.unwrap_or(sql.reads));
         // What the file states is about the sessions that it describes.
         let of_file = self.isolation.as_ref().filter(|_| level == sql.level);
         let of_level = sql.stated.iter().find(|(asked, _)| Some(*asked) == level).map(|(_, promise)| promise);
         let stated = of_file.or(of_level).filter(|_| reads == sql.reads || reads == Reads::Primary);
-        Some(stated.map_or(sql.derived_promise(level, reads), String::as_str).to_owned())
+        Some(stated.map_or(sql.derived_promise(level, reads, nodes), String::as_str).to_owned())
     }
 }
 
@@ -71,7 +73,7 @@ mod tests {
     fn promise(sql: SqlFacts, of_file: Option<&str>, level: Option<Level>, reads: Option<Reads>) -> String {
         let facts =
             StoreFacts { sql: Some(sql), isolation: of_file.map(str::to_owned), ..StoreFacts::default() };
-        facts.promised_isolation(TransactionOptions { level, reads, pause_ns: 0 }).unwrap()
+        facts.promised_isolation(TransactionOptions { level, reads, pause_ns: 0 }, 3).unwrap()
     }
 
     #[test]

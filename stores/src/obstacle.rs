@@ -192,23 +192,7 @@ pub fn of_answer(words: &str) -> Option<(Outlook, String)> {
             Outlook::Lasting,
             "start the server without a password, or begin each call with the request `AUTH PASSWORD`",
         ),
-        "28P01" | "28000" | "1045" | "1130" | "1698" => (
-            Outlook::Lasting,
-            "correct the user and the password of the connection line, and let that user log in from other hosts",
-        ),
-        "3D000" => {
-            (Outlook::Lasting, "name a database that exists in the connection line, such as `postgres`")
-        }
-        "42501" | "1044" | "1142" | "1227" => {
-            (Outlook::Lasting, "grant the user of the connection line that privilege")
-        }
-        "42601" | "42703" | "42704" | "42883" | "1054" | "1064" | "1193" => {
-            (Outlook::Lasting, "the server does not understand the statement: correct it")
-        }
-        "42P01" | "1146" => (
-            Outlook::Doubtful,
-            "create the table in `prepare`. If only some nodes lack it, check that they replicate",
-        ),
+        _ if let Some(advice) = of_sql_error(code) => advice,
         _ if is_about_state(words) => return None,
         "401" | "403" => (
             Outlook::Lasting,
@@ -237,6 +221,36 @@ pub fn of_answer(words: &str) -> Option<(Outlook, String)> {
         _ => return None,
     };
     Some((outlook, hint.to_owned()))
+}
+
+/// The advice for an SQLSTATE of PostgreSQL or an error number of MySQL.
+fn of_sql_error(code: &str) -> Option<(Outlook, &'static str)> {
+    Some(match code {
+        "28P01" | "28000" | "1045" | "1130" | "1698" => (
+            Outlook::Lasting,
+            "correct the user and the password of the connection line, and let that user log in from other hosts",
+        ),
+        "3D000" => {
+            (Outlook::Lasting, "name a database that exists in the connection line, such as `postgres`")
+        }
+        "42501" | "1044" | "1142" | "1227" => {
+            (Outlook::Lasting, "grant the user of the connection line that privilege")
+        }
+        "42601" | "42703" | "42704" | "42883" | "1054" | "1064" | "1193" => {
+            (Outlook::Lasting, "the server does not understand the statement: correct it")
+        }
+        "42P01" | "1146" => (
+            Outlook::Doubtful,
+            "create the table in `prepare`. If only some nodes lack it, check that they replicate",
+        ),
+        // These classes of SQLSTATE are data exceptions, violated constraints, and mistakes in the syntax or the names.
+        _ if (code.len() == 5 && ["22", "23", "42"].iter().any(|class| code.starts_with(class)))
+            || ["P0001", "1048", "1136", "1264", "1305", "1364", "1366", "1406", "1644"].contains(&code) =>
+        {
+            (Outlook::Lasting, "the server refuses the statement: correct it")
+        }
+        _ => return None,
+    })
 }
 
 /// The advice for an error that is the client program's own. `None` for any other error.

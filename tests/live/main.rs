@@ -18,6 +18,7 @@ mod disk_model;
 mod ending;
 mod events;
 mod evidence;
+mod excuses;
 mod failover;
 mod findings;
 mod first_cluster;

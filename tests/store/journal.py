@@ -4,6 +4,7 @@ import json
 import os
 import threading
 import time
+import traceback
 import zlib
 
 import reports
@@ -79,5 +80,11 @@ class Journal:
             elif has("hangs-on-errors"):
                 time.sleep(HANG_SECONDS)
                 self.append(record)
+            elif has("mishandles-errors"):
+                try:
+                    None.close()
+                except AttributeError:
+                    traceback.print_exc()
+                    os._exit(1)
             elif not has("ignores-disk-errors"):
                 reports.give_up(str(error))

@@ -17,6 +17,7 @@ class Machine:
         self.previous, self.seen = {}, set()
         # The time of the last write of each key.
         self.written = {}
+        self.tombstones = set()
         self.number = 0
         # The leader's clock when it logged the current entry.
         self.now = 0
@@ -59,6 +60,10 @@ class Machine:
     def write(self, key, value):
         if has("last-write-wins") and self.now < self.written.get(key, 0):
             return OK, None
+        if (has("first-write-wins") and key in self.values) or key in self.tombstones:
+            return OK, None
+        if has("loses-first-keys-everywhere") and key in ("audit-0", "audit-2", "audit-4"):
+            return OK, None
         self.written[key] = self.now
         if key in self.values:
             self.previous[key] = self.values[key]
@@ -67,7 +72,10 @@ class Machine:
         return OK, None
 
     def delete(self, key, _):
-        self.values.pop(key, None)
+        if has("deletes-for-good"):
+            self.tombstones.add(key)
+        if not has("ignores-deletes"):
+            self.values.pop(key, None)
         return OK, None
 
     # Leases

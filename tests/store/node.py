@@ -6,6 +6,7 @@ import os
 import shutil
 import signal
 import socket
+import subprocess
 import threading
 import time
 import zlib
@@ -74,6 +75,8 @@ def call(function, key, value):
     """The status and the answer of a client's call."""
     if has("shard-needs-all") and is_stranded(key):
         return BUSY
+    if has("sulks") and os.path.exists(f"{DATA}/sulking"):
+        return BUSY
     if strikes("busy") or (has("serves-once") and RAFT.is_restarted):
         return BUSY
     if function in READS and strikes("refuses-reads"):
@@ -120,6 +123,10 @@ def call(function, key, value):
         return raft.UNKNOWN
     if function == "delete" and has("unanswered-deletes"):
         return raft.UNKNOWN
+    if function == "dequeue" and status == OK and strikes("unanswered-dequeues"):
+        return raft.UNKNOWN
+    if function == "write" and RAFT.role == "leader" and strikes("expels"):
+        RAFT.remove(RAFT.members[-1])
     if function == "add" and strikes("late-add"):
         hidden_elements.append(value)
         return raft.UNKNOWN
@@ -197,6 +204,8 @@ def describe(kind):
             return OK, {"leads": reports.leads(RAFT.role), "term": RAFT.disk.term}
         if kind == "members" and has("forgets-member"):
             return OK, {"members": RAFT.members[:-1]}
+        if kind == "members" and has("lists-spare"):
+            return OK, {"members": [*RAFT.members[:-1], f"{RAFT.members[-1]} spare"]}
         if kind == "members":
             return OK, {"members": RAFT.members_at(0 if has("forgets-removal") else RAFT.commit)}
         if kind == "status":
@@ -222,6 +231,8 @@ def make_files() -> None:
 
 
 def break_down():
+    if has("has-child"):
+        subprocess.run(["sh", "-c", f"kill -{os.environ['CHILD_SIGNAL'].removeprefix('SIG')} $$"], check=False)
     if has("preallocates"):
         preallocate()
     if has("makes-files"):
@@ -237,6 +248,8 @@ def break_down():
 
 
 def on_resume():
+    if has("sulks"):
+        open(f"{DATA}/sulking", "w").close()
     if has("watchdog"):
         os.abort()
     if has("file-cache"):
@@ -255,6 +268,8 @@ def post(function: str, key: str, value: object) -> tuple[int, object]:
         return intercepted
     if function == "raft":
         return answer_peer(key, value)
+    if function == "unanswered":
+        return raft.UNKNOWN
     if function == "take-over":
         return take_over()
     if function == "campaign":

@@ -13,6 +13,7 @@
 mod draw;
 mod keys;
 pub mod kinds;
+mod own_keys;
 mod pace;
 mod settings;
 mod sizes;
@@ -23,6 +24,7 @@ mod values;
 mod write_once;
 
 pub use kinds::{WorkloadKind, find, registry};
+pub use own_keys::OWN_KEYS;
 pub use pace::Paced;
 pub use step::{Context, Step, Workload, is_write};
 pub use values::CLIENTS_MAX;

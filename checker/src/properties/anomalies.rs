@@ -3,7 +3,7 @@
 //! Invariant: each update that counts as lost, and each stale read, would violate one of those checks by itself, so the counts are lower bounds.
 
 use super::sessions::SessionIndex;
-use super::{Run, lost_commits};
+use super::{Run, converges, lost_commits};
 use crate::params::Params;
 use crate::verdict::{Budget, Cause};
 
@@ -17,8 +17,8 @@ pub struct Anomalies {
     pub diverged_keys: u64,
     /// The lost updates that are elements of sets and lists.
     pub lost_elements: u64,
-    /// The registers that ended, at every node, without a value or with one that an acknowledged update had replaced.
-    pub reverted_keys: u64,
+    /// The acknowledged updates of registers that have lost, at every node, to one that had been acknowledged before they began.
+    pub discarded_updates: u64,
     /// The acknowledged updates that a read missed, and that were replaced before anybody saw them again. Each was late or lost.
     pub missed_updates: u64,
     /// The stale reads, except on keys that have lost an update: after a loss, every read looks stale.
@@ -65,7 +65,7 @@ pub fn count_anomalies_with(
         lost_updates: losses.lost,
         diverged_keys: losses.diverged_keys,
         lost_elements: losses.lost_elements,
-        reverted_keys: losses.reverted_keys,
+        discarded_updates: converges::count_discarded(run, budget)?,
         missed_updates: losses.missed,
         stale_reads,
     })

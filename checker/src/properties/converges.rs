@@ -7,17 +7,18 @@
 mod agreement;
 pub(super) mod counter;
 pub(super) mod elements;
+mod order;
 pub(super) mod register;
 
 use rustc_hash::FxHashSet;
 use vocabulary::WRITE_ONCE_PREFIX;
 
-use super::by_key::{Examined, answer, is_final, judge_keys, undecided};
+use super::by_key::{Examined, answer, count_in_keys, is_final, judge_keys, undecided};
 use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::{Op, Operation, Recording, Value, visible};
 use crate::model::change;
 use crate::params::Params;
-use crate::verdict::{Budget, Verdict};
+use crate::verdict::{Budget, Cause, Verdict, counted};
 pub(super) use counter::Increments;
 
 pub(super) const KIND: PropertyKind = PropertyKind {
@@ -35,12 +36,36 @@ pub(super) const KIND: PropertyKind = PropertyKind {
 /// the final reads show that it outlasted the time to converge. Any other difference at the end is inconclusive.
 fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     let within_ns = run.convergence_ns.unwrap_or(u64::MAX);
-    judge_keys(run, budget, "final reads", &|operations| {
+    let verdict = judge_keys(run, budget, "final reads", &|operations| {
         let Some(calls) = KeyCalls::new(operations, &|read| is_final(run, read)) else { return Ok(0) };
         calls.final_reads_hold()?;
         calls.earlier_reads_hold()?;
         agreement::judge(&calls, within_ns)?;
+        match calls.data_type {
+            DataType::Register => order::judge(run, &calls)?,
+            DataType::List => elements::appear_once(&calls)?,
+            DataType::Set | DataType::Counter => {}
+        }
         every_replica_answered(run, operations, &calls)
+    });
+    let Verdict::Holds(coverage) = verdict else { return verdict };
+    let remark = count_discarded(run, budget).ok().filter(|count| *count > 0).map(|count| {
+        format!("{} lost to an older one, which `converges` allows", counted(count, "acknowledged updates"))
+    });
+    Verdict::Holds(coverage.with_remarks(remark))
+}
+
+/// The acknowledged updates of registers that have lost, at every node, to one that had been acknowledged before they began.
+pub(super) fn count_discarded(run: &Run<'_>, budget: &Budget<'_>) -> Result<u64, Cause> {
+    let counting = count_in_keys(run, budget, &|operations| {
+        let calls = KeyCalls::new(operations, &|read| is_final(run, read));
+        Ok(calls
+            .filter(|calls| calls.data_type == DataType::Register)
+            .map_or(0, |calls| order::discarded(&calls)))
+    });
+    counting.map_err(|verdict| match verdict {
+        Verdict::Inconclusive(cause) => cause,
+        Verdict::Holds(_) | Verdict::Violated(_) => unreachable!("only the budget ends a count"),
     })
 }
 

@@ -1,10 +1,10 @@
-//! Recorded histories of the workloads `kafka`, `unique-ids` and `echo` of Jepsen and Maelstrom.
+//! Recorded histories of the workloads `kafka`, `bank`, `unique-ids` and `echo` of Jepsen and Maelstrom.
 //!
 //! No model of linearizability fits them. They are spelled as our own calls, and judged by the check that judges a run.
 
 mod kafka;
 
-use super::{PropertyKind, Run, echoes, log_order, unique_ids};
+use super::{PropertyKind, Run, echoes, log_order, total_balance, unique_ids};
 use crate::history::{EventBody, History, Op, Outcome, Recording, Reply, Value};
 use crate::params::{Param, Params};
 use crate::verdict::{Budget, Verdict};
@@ -16,6 +16,10 @@ pub enum RecordedExercise {
     Kafka,
     /// Our own `send` and `poll`.
     Log,
+    /// Jepsen's `transfer`, and its `read` of all balances. A history does not state the total.
+    Bank {
+        total: Option<i64>,
+    },
     UniqueIds,
     Echo,
 }
@@ -27,6 +31,9 @@ impl RecordedExercise {
         let all = |names: &[&str]| !recording.is_empty() && ops().all(|op| names.contains(&op.name()));
         if all(&kafka::FUNCTIONS) && ops().any(kafka::has_steps) {
             return Some(Self::Kafka);
+        }
+        if all(&["read", "transfer"]) && ops().any(|op| op.name() == "transfer") {
+            return Some(Self::Bank { total: None });
         }
         let has_offset =
             |op: &Op| matches!(op, Op::Other { argument: Value::Int(_), .. }) && op.name() == "poll";
@@ -43,6 +50,7 @@ impl RecordedExercise {
         match self {
             Self::Kafka => "kafka",
             Self::Log => "log",
+            Self::Bank { .. } => "bank",
             Self::UniqueIds => "unique-ids",
             Self::Echo => "echo",
         }
@@ -52,6 +60,7 @@ impl RecordedExercise {
     pub fn property(self) -> PropertyKind {
         match self {
             Self::Kafka | Self::Log => log_order::KIND,
+            Self::Bank { .. } => total_balance::KIND,
             Self::UniqueIds => unique_ids::KIND,
             Self::Echo => echoes::KIND,
         }
@@ -66,11 +75,12 @@ impl RecordedExercise {
             let run = Run::of_history(history, None);
             match self {
                 Self::Kafka => log_order::judge_logs(&run, &params, kafka::send_start(recording), budget),
+                Self::Bank { total } => total_balance::judge_recorded(&run, total, budget),
                 _ => (self.property().judge)(&run, &params, budget),
             }
         };
         let verdict = match self {
-            Self::Log | Self::UniqueIds => Ok(check(recording)),
+            Self::Log | Self::Bank { .. } | Self::UniqueIds => Ok(check(recording)),
             Self::Echo => packed(without_bodies(recording.history())).map(|echoes| check(&echoes)),
             Self::Kafka => kafka::translate(recording).and_then(packed).map(|calls| match check(&calls) {
                 holds @ Verdict::Holds(_) => kafka::unseen(&calls).unwrap_or(holds),

@@ -63,6 +63,8 @@ pub struct Disturbances {
     pub periods: Vec<Range<u64>>,
     /// The start of the first fault that moved a clock. Its effect on deadlines may outlast the fault.
     pub first_clock_fault: Option<u64>,
+    /// When a process of any node exited. `None` if that is not known.
+    pub exits: Option<Vec<u64>>,
     /// The name of each new leader, by the time at which it was first seen.
     pub leaders: BTreeMap<u64, String>,
     /// Whether the store promises less than linearizability.

@@ -146,7 +146,6 @@ pub(super) struct Losses<'h> {
     pub(super) checked: u64,
     pub(super) lost: u64,
     pub(super) diverged_keys: u64,
-    pub(super) reverted_keys: u64,
     pub(super) lost_elements: u64,
     pub(super) missed: u64,
     /// The keys that have lost an update.
@@ -182,7 +181,6 @@ pub(super) fn count<'h>(run: &Run<'h>, durable: Durable, budget: &Budget<'_>) ->
         if lost > 0 {
             losses.keys.insert(key);
             losses.lost_elements += if only_grows(&updates) { lost } else { 0 };
-            losses.reverted_keys += u64::from(certain_updates.is_some() && is_reverted(&calls, &reads));
         } else if let Some(certain_updates) = certain_updates {
             losses.missed += certain_updates.hidden(&calls, |call| is_final_read(run, from, call)).missed;
         } else if has_diverged(&updates, &reads) {
@@ -190,12 +188,6 @@ pub(super) fn count<'h>(run: &Run<'h>, durable: Durable, budget: &Budget<'_>) ->
         }
     }
     Ok(losses)
-}
-
-/// Whether each final read of a register shows a value that an acknowledged update had replaced.
-fn is_reverted(calls: &[Call<'_>], reads: &[Call<'_>]) -> bool {
-    let updates = certain_updates(calls, Durable::Acknowledged);
-    !reads.is_empty() && !reads.iter().any(|read| may_be_last(&updates, read))
 }
 
 fn is_final_read(run: &Run<'_>, from: usize, call: &Call<'_>) -> bool {

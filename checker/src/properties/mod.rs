@@ -57,6 +57,7 @@ mod tests;
 pub use anomalies::{Anomalies, StaleRead, count_anomalies, count_anomalies_with};
 pub use applies::Applies;
 pub(crate) use converges::judge_earlier_reads;
+pub use delivery::{Deliveries, count_deliveries};
 pub use exercises::RecordedExercise;
 pub use harm::Harm;
 pub use input::{Disturbances, PropertyInput, Run};

@@ -3,6 +3,8 @@
 //! A transfer of unknown outcome cannot change the total either, so a single read is the whole proof. Snapshot isolation and every
 //! stronger level keep the total. Reference: the workload `bank` of Jepsen.
 
+use rustc_hash::FxHashMap;
+
 use super::by_key::{answer, items, judge_keys, undecided, violated};
 use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
 use crate::history::Value;
@@ -45,10 +47,73 @@ fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
     })
 }
 
+/// Judges a history of Jepsen. Without a `total`, the proof is two reads with different ones, and the more common one counts as right.
+pub(super) fn judge_recorded(run: &Run<'_>, total: Option<i64>, budget: &Budget<'_>) -> Verdict {
+    judge_keys(run, budget, "reads of all balances", &|operations| {
+        let (mut reads, mut unreadable) = (Vec::new(), None);
+        let mut counts: FxHashMap<i128, usize> = FxHashMap::default();
+        for read in operations.iter().filter(|call| call.op.name() == "read") {
+            let Some(answer) = answer(read) else { continue };
+            let Some(balances) = recorded_balances(answer) else {
+                unreadable.get_or_insert(answer);
+                continue;
+            };
+            // A read that finds no account has come before the accounts were made.
+            if balances.is_empty() {
+                continue;
+            }
+            let sum: i128 = balances.into_iter().map(i128::from).sum();
+            *counts.entry(sum).or_default() += 1;
+            reads.push((read, sum));
+        }
+        let without_violation = || match (unreadable, total, reads.len()) {
+            (Some(answer), ..) => Err(undecided(format!("{answer} is no map or list of whole balances"))),
+            (None, None, 1) => {
+                Err(undecided("only one read shows the balances, and the total is not known".to_owned()))
+            }
+            (None, _, count) => Ok(count as u64),
+        };
+        let Some(&(usual, common)) = reads.iter().rev().max_by_key(|(_, sum)| counts[sum]) else {
+            return without_violation();
+        };
+        let right = total.map_or(common, i128::from);
+        match (reads.iter().find(|(_, sum)| *sum != right), total) {
+            (None, _) => without_violation(),
+            (Some((read, sum)), Some(_)) => Err(violated(
+                format!("the balances add up to {sum}, but the total of the bank is {right}"),
+                &[read],
+            )),
+            (Some((read, sum)), None) => Err(violated(
+                format!(
+                    "the balances add up to {right} in one read and to {sum} in another, but transfers keep the total"
+                ),
+                &[usual, read],
+            )),
+        }
+    })
+}
+
 fn balances(answer: &Value) -> Option<Vec<i64>> {
     let balance = |pair: &Value| match items(pair)? {
         [_, Value::Int(balance)] => Some(*balance),
         _ => None,
     };
     items(answer)?.iter().map(balance).collect()
+}
+
+/// The balances of a map, or of a list of them or of `[account, balance]`. An account without one has 0.
+fn recorded_balances(answer: &Value) -> Option<Vec<i64>> {
+    let number = |balance: &Value| match balance {
+        Value::Int(balance) => Some(*balance),
+        Value::Nil => Some(0),
+        _ => None,
+    };
+    let of_item = |item: &Value| match item {
+        Value::List(pair) if pair.len() == 2 => number(&pair[1]),
+        balance => number(balance),
+    };
+    match answer {
+        Value::Map(accounts) => accounts.iter().map(|(_, balance)| number(balance)).collect(),
+        _ => items(answer)?.iter().map(of_item).collect(),
+    }
 }

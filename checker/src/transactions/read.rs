@@ -145,7 +145,8 @@ impl Sink for Builder {
             return Ok(());
         }
         let f = entry.get(Field::Function).and_then(Edn::word);
-        if f.is_some_and(|f| f != "txn") {
+        // Jepsen's workload `long-fork` names a transaction after its steps.
+        if f.is_some_and(|f| !["txn", "read", "write"].contains(&f)) {
             return Err(format!("the function :{} is no transaction (:txn)", f.unwrap_or_default()));
         }
         self.entries += 1;

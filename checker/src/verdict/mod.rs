@@ -47,7 +47,7 @@ impl Coverage {
         Self { examined, unit: unit.into(), remarks: Vec::new(), power: None }
     }
 
-    pub(crate) fn with_remarks(mut self, remarks: impl IntoIterator<Item = String>) -> Self {
+    pub fn with_remarks(mut self, remarks: impl IntoIterator<Item = String>) -> Self {
         self.remarks.extend(remarks);
         self
     }

@@ -275,6 +275,7 @@ impl Cluster {
             Err(error) => return Err(ControlError::Failed(format!("cannot signal {id}: {error}"))),
         }
         if signal == NodeSignal::Pause {
+            self.paused_so_far.lock().insert(id);
             self.node(id)?.stalls.stop_held_threads();
         }
         // A thread that waits for its disk could not die. It never sees the error: it has been killed.

@@ -251,6 +251,7 @@ pub struct Cluster {
     watches_writes: AtomicBool,
     /// Whether the first start of the cluster is over.
     is_launched: AtomicBool,
+    paused_so_far: parking_lot::Mutex<std::collections::BTreeSet<NodeId>>,
     host_disks: HostDisks,
     shared_folder: PathBuf,
     clients_layer: Arc<Layer>,
@@ -418,6 +419,7 @@ impl Cluster {
             watches_files: false,
             watches_writes: AtomicBool::new(false),
             is_launched: AtomicBool::new(false),
+            paused_so_far: Default::default(),
             host_disks,
             shared_folder,
             clients_layer,
@@ -474,6 +476,11 @@ impl Cluster {
     /// Whether what runs on this host, or ran there last, takes itself for another node.
     pub fn is_twin(&self, host: NodeId) -> bool {
         self.node(host).is_ok_and(|node| node.identity().twin.is_some())
+    }
+
+    /// The nodes that a fault, a step or a measurement has ever paused.
+    pub fn paused_so_far(&self) -> Vec<NodeId> {
+        self.paused_so_far.lock().iter().copied().collect()
     }
 
     /// The errors of the network so far; all zero in a sound run.

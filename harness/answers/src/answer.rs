@@ -183,9 +183,12 @@ pub struct Numbers {
     /// Whether each replica of a list or a set ended without some writes that another one has. That proves no loss, and rules out none.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_diverged: bool,
-    /// Whether the store file allows the loss: with `converges`, a register may end with any value that was written.
+    /// Whether the store file allows the loss: with `converges`, a register may end with the older write of another client.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_loss_allowed: bool,
+    /// If the store is a queue, its messages count as the writes, and this has the rest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub messages: Option<Messages>,
     /// Writes that a read missed, and that were overwritten before any read saw them again. Each was either late or lost.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub missed_writes: Option<NonZeroU64>,
@@ -219,6 +222,33 @@ pub struct Numbers {
     /// Whether the cluster took writes again, and stayed down only for reads.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub are_only_reads_down: bool,
+}
+
+/// The messages of all queues that were not simply delivered once.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Messages {
+    /// The deliveries of a message after its first one.
+    pub duplicates: u64,
+    /// The missing messages that dequeues of unknown outcome may have taken.
+    pub excused: u64,
+}
+
+impl Numbers {
+    /// Those that say what became of the data, and that no delay of the host can change.
+    pub(crate) fn of_data(self) -> Self {
+        let Self {
+            checked_writes, lost_writes, has_diverged, is_loss_allowed, messages, missed_writes, ..
+        } = self;
+        Self {
+            checked_writes,
+            lost_writes,
+            has_diverged,
+            is_loss_allowed,
+            messages,
+            missed_writes,
+            ..Self::default()
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -22,8 +22,8 @@ mod subject;
 mod verdict;
 
 pub use answer::{
-    Answer, AnswerVerdict, Data, FailingWrites, KeyOutage, NodeReport, NodeReturn, Numbers, Outage, Restart,
-    RunResult, Service, Speed, Stall, Violation,
+    Answer, AnswerVerdict, Data, FailingWrites, KeyOutage, Messages, NodeReport, NodeReturn, Numbers, Outage,
+    Restart, RunResult, Service, Speed, Stall, Violation,
 };
 pub use calibration::{Calibration, Control, Failover};
 pub use examiner::Examiner;

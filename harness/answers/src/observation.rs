@@ -6,7 +6,8 @@ use std::num::NonZeroU64;
 use std::path::Path;
 
 use checker::history::Recording;
-use checker::properties::names::{CONVERGES, ISOLATION, LOST_COMMITS, STALE_READ};
+use checker::properties::Deliveries;
+use checker::properties::names::{CONVERGES, DELIVERY, ISOLATION, LOST_COMMITS, STALE_READ};
 use checker::properties::{self, Harm};
 use checker::verdict::Verdict;
 use judge::{Check, Covered, Item, Judgement, NODES_STAY_UP, RECOVERS, Recovery, Required};
@@ -17,7 +18,7 @@ use suite::scenario::{FAULT, HEALED, MAJORITY_ALONE, NO_EFFECT};
 use suite::{Bilingual, ProgressKind};
 
 use crate::NS_PER_MS;
-use crate::answer::{KeyOutage, Numbers, Speed, Violation};
+use crate::answer::{KeyOutage, Messages, Numbers, Speed, Violation};
 use crate::injected::{self, UnsyncedWrites};
 use crate::isolation::IsolationReport;
 use crate::nodes;
@@ -338,6 +339,13 @@ fn numbers(
     {
         numbers.checked_writes = if check(judgement, ISOLATION).is_some() { coverage.examined } else { 0 };
     }
+    if let Some(delivery) = check(judgement, DELIVERY)
+        && let Some(Deliveries { acknowledged, lost, excused, duplicates }) = recorded.deliveries()
+    {
+        numbers.checked_writes = acknowledged;
+        numbers.lost_writes = (lost > 0 || matches!(delivery.verdict, Verdict::Holds(_))).then_some(lost);
+        numbers.messages = Some(Messages { duplicates, excused });
+    }
     let injected_at = labelled(judgement, FAULT).map(|step| step.t).min().unwrap_or(window.from);
     // Other workloads, such as locks and counters, have no reads whose age is known.
     let has_judged_reads =
@@ -387,9 +395,9 @@ pub(crate) fn lost_writes(judgement: &Judgement, anomalies: Option<&properties::
             Verdict::Inconclusive(_) => None,
         };
     }
-    let lost = anomalies.map(|found| found.reverted_keys + found.lost_elements);
+    let lost = anomalies.map(|found| found.discarded_updates + found.lost_elements);
     match check(judgement, CONVERGES)?.verdict {
-        // The check lets any write to a register win, so it does not rule out a loss.
+        // The check lets the write of another client win, so it does not rule out a loss.
         Verdict::Holds(_) => lost,
         // Replicas that do not converge may have every write between them, and may still discard some.
         Verdict::Violated(_) => lost.filter(|lost| *lost > 0),

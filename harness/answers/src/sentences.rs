@@ -9,8 +9,8 @@ use suite::{Language, localized};
 
 use crate::NS_PER_MS;
 use crate::answer::{
-    Answer, AnswerVerdict, Data, FailingWrites, NodeReport, NodeReturn, Numbers, Outage, Restart, Service,
-    Stall, Violation,
+    Answer, AnswerVerdict, Data, FailingWrites, Messages, NodeReport, NodeReturn, Numbers, Outage, Restart,
+    Service, Stall, Violation,
 };
 pub(crate) use crate::brief::duration;
 use crate::brief::{OUTAGE_MS_MIN, Tally, latency, rate};
@@ -27,7 +27,9 @@ impl Answer {
         lines.extend(self.not_tested.iter().map(|reason| reason.sentence(language)));
         lines.extend(self.isolation.iter().map(|report| report.sentence(language)));
         let has_fault = self.isolation.is_none() || !self.fault_evidence.is_empty();
-        if let Some(numbers) = self
+        if self.verdict == AnswerVerdict::NotTested {
+            lines.extend(self.numbers.iter().map(|numbers| losses(numbers, language)));
+        } else if let Some(numbers) = self
             .numbers
             .as_ref()
             .filter(|_| has_fault || self.verdict.severity() > AnswerVerdict::UnsafeWithoutFault.severity())
@@ -200,6 +202,9 @@ fn with_full_stop(text: &str, language: Language) -> String {
 fn losses(numbers: &Numbers, language: Language) -> String {
     let checked = numbers.checked_writes;
     match numbers.lost_writes {
+        Some(lost) if let Some(messages) = numbers.messages => {
+            lost_messages(lost, checked, messages, language)
+        }
         None if numbers.has_diverged => localized!(
             language,
             "副本出现了分歧：没有一个副本拥有全部已确认的写入，所以其中一些仍可能丢失。",
@@ -243,6 +248,42 @@ fn losses(numbers: &Numbers, language: Language) -> String {
             join([loss, reason], language)
         }
     }
+}
+
+fn lost_messages(
+    lost: u64,
+    checked: u64,
+    Messages { duplicates, excused }: Messages,
+    language: Language,
+) -> String {
+    let messages = |count| if count == 1 { "message was" } else { "messages were" };
+    let [lost_were, excused_were] = [lost, excused].map(messages);
+    let loss = match lost {
+        0 => localized!(
+            language,
+            "没有丢失已确认的消息（检查了 {checked} 条）。",
+            "No confirmed message was lost ({checked} checked)."
+        ),
+        _ => localized!(
+            language,
+            "至少丢失了 {lost} 条已确认的消息（检查了 {checked} 条）。",
+            "At least {lost} confirmed {lost_were} lost ({checked} checked)."
+        ),
+    };
+    let excuse = match excused {
+        0 => String::new(),
+        _ => localized!(
+            language,
+            "另有 {excused} 条从未送达，但可能被结果未知的出队取走了。",
+            "{excused} further {excused_were} never delivered, which dequeues of unknown outcome may explain."
+        ),
+    };
+    let repeats = match duplicates {
+        0 => localized!(language, "没有重复送达。", "No message was delivered twice."),
+        1 => localized!(language, "有 1 次重复送达。", "1 delivery was a duplicate."),
+        _ => localized!(language, "有 {duplicates} 次重复送达。", "{duplicates} deliveries were duplicates."),
+    };
+    join([join([loss, excuse], language), repeats], language)
 }
 
 fn staleness(numbers: &Numbers, language: Language) -> String {

@@ -9,7 +9,7 @@ use suite::scenario::{FaultModel, Majority, STILL_DOWN, Situation};
 use suite::{Bilingual, localized};
 
 use crate::NS_PER_MS;
-use crate::answer::{Answer, AnswerVerdict, Data, Service, Stall, Violation};
+use crate::answer::{Answer, AnswerVerdict, Data, Numbers, Service, Stall, Violation};
 use crate::calibration::Control;
 use crate::injected::UnsyncedWrites;
 use crate::observation::{Observation, ObservedViolation};
@@ -41,6 +41,8 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
     let has_majority_stayed_down = has_majority_stayed_down(&seen, yardstick);
     let data = data(answer, &seen);
     let service = service(&seen, yardstick);
+    let has_fault = seen.no_fault.is_none();
+    let is_covered = seen.covered.is_ok();
     answer.verdict = if !answer.violations.is_empty() {
         AnswerVerdict::Unsafe
     } else if seen.no_fault.is_some() {
@@ -63,6 +65,11 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
     };
     if answer.verdict == AnswerVerdict::NotTested {
         answer.is_node_in_doubt = seen.is_node_in_doubt;
+        // The checks of the data have their verdicts, even if the outage has none.
+        let has_count =
+            |numbers: &Numbers| has_fault && numbers.checked_writes > 0 && numbers.lost_writes.is_some();
+        answer.numbers = seen.numbers.filter(has_count).map(Numbers::of_data);
+        answer.data = data.filter(|_| is_covered && answer.numbers.is_some());
         return;
     }
     let reports = yardstick.situation.reports.iter().filter(|(label, _)| seen.labels.contains(label));

@@ -105,7 +105,7 @@ impl Subject {
             ..self.suite().clone()
         };
         let facts = suite.system.facts();
-        self.set_size(&mut suite.system, self.sizes[0]);
+        self.set_size(&mut suite, self.sizes[0]);
         suite.system.speed = speed;
         suite.workload.rate =
             Some(facts.limits.rate().map_or(CALLS_PER_SECOND, |most| most.min(CALLS_PER_SECOND)));

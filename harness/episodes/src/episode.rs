@@ -342,7 +342,7 @@ impl<'a> Draft<'a> {
             _ if sizes.is_empty() => self.subject.sizes[0],
             _ => self.pick(&sizes),
         };
-        self.subject.set_size(&mut self.suite.system, nodes);
+        self.subject.set_size(&mut self.suite, nodes);
         for (name, values) in &self.subject.varied {
             let Some(value) = values[1..].choose(&mut self.random) else { continue };
             let is_banned = self.banned.contains(&format!("{name}={value}").as_str());

@@ -9,7 +9,7 @@ use events::EventKinds;
 use events::moment::Moment;
 use stores::search::{SearchProfile, Timers};
 use stores::system::{NodeId, StoreFacts};
-use suite::{CheckUse, ProgramUse, Suite, SystemUse, Vocabulary};
+use suite::{CheckUse, ProgramUse, Suite, Vocabulary};
 use tempfile::TempDir;
 use util::exit::Failure;
 use util::suggest::one_of;
@@ -386,10 +386,10 @@ impl Subject {
         self.faults == FaultSource::Patterns && !self.suite().system.programs.is_empty()
     }
 
-    pub(super) fn set_size(&self, system: &mut SystemUse, nodes: u16) {
-        system.nodes = nodes;
+    pub(super) fn set_size(&self, suite: &mut Suite, nodes: u16) {
+        suite.resize(nodes);
         if self.upgrades() {
-            system.program = (1..=nodes).map(|node| (NodeId(node), OLD.to_owned())).collect();
+            suite.system.program = (1..=nodes).map(|node| (NodeId(node), OLD.to_owned())).collect();
         }
     }
 

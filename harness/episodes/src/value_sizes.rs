@@ -217,8 +217,9 @@ impl Subject {
     }
 
     fn probe_suite(&self, sizes: &[u64]) -> Result<(Suite, String), Failure> {
-        let mut system = self.suite().system.clone();
-        self.set_size(&mut system, self.sizes[0]);
+        let mut suite = self.suite().clone();
+        self.set_size(&mut suite, self.sizes[0]);
+        let mut system = suite.system;
         system.speed = 1;
         let timeout_ns = TIMEOUT_NS_MIN.max(system.facts().limits.timeout_ns.unwrap_or(0));
         let text = format!(

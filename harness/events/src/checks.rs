@@ -10,7 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use checker::history::visible;
 use checker::properties::names::{COMMIT_MONOTONIC, ELECTION_SAFETY, TERM_MONOTONIC, VOTE_ONCE};
 use checker::verdict::{Actor, Counterexample, Coverage, Evidence, Summary, Verdict};
-use stores::logs::{LineMatch, LogEvent, LoggedEvent};
+use stores::logs::{LogEvent, LoggedEvent};
 use stores::system::{NodeId, Role, StoreFacts};
 
 use crate::reported::{Report, Reported, Status};
@@ -46,7 +46,7 @@ pub fn judge(check: &str, facts: &StoreFacts, reports: Reports<'_>) -> Option<Ve
 
 /// Whether a report is a line that violates `never`.
 pub fn is_forbidden(report: &Report) -> bool {
-    matches!(&report.what, Reported::Line(line) if line.finding == LineMatch::Never && !line.is_excused)
+    matches!(&report.what, Reported::Line(line) if line.finding.is_forbidden() && !line.is_excused)
 }
 
 pub fn evidence(report: &Report) -> Evidence {

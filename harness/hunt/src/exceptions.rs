@@ -1,4 +1,4 @@
-//! The exceptions that the nodes of a hunt have logged after faults, and survived. They are warnings, and fail nothing.
+//! The exceptions that the nodes of a hunt have logged after faults, and survived or died of with an excuse. They are warnings, and fail nothing.
 //!
 //! Invariant: no exception is listed that any run has logged without a fault, whichever of the two came first, also across parts.
 
@@ -95,7 +95,8 @@ mod tests {
 
     fn hunt_with_exception(seconds: f64, directory: &str) -> Summary {
         let (message, node) = ("7".to_owned(), "n2".to_owned());
-        let logged = LoggedException { kind: kind(), count: 3, message, node, at: 4_500_000_000 };
+        let logged =
+            LoggedException { kind: kind(), count: 3, message, node, at: 4_500_000_000, is_fatal: false };
         let run = Exceptions { after_faults: vec![logged], ..Exceptions::default() };
         let mut summary = clean(1);
         summary.add_exceptions_of_run(&run, seconds, "rounds", directory);

@@ -150,7 +150,13 @@ fn verdict(record: &AuditRecord) -> Result<Verdict, &'static str> {
     match right_reads.count() as u64 {
         0 if record.keys.is_empty() => Err("the store acknowledged none of its writes"),
         0 => Err("no replica answered its reads, or caught up in time"),
-        examined => Ok(Verdict::Holds(Coverage::new(examined, "reads of replicas"))),
+        examined => {
+            let lost = (record.lost_in_crashes > 0).then(|| {
+                let updates = checker::verdict::counted(record.lost_in_crashes, "acknowledged updates");
+                format!("no replica has {updates}, which a crash may have destroyed")
+            });
+            Ok(Verdict::Holds(Coverage::new(examined, "reads of replicas").with_remarks(lost)))
+        }
     }
 }
 

@@ -64,6 +64,10 @@ pub(super) fn judge(
     if recorded.assertions.are_made() && suite.checks.iter().all(|check| check.check != "assertions") {
         checks.push(Check::new("assertions", expected("assertions", suite), recorded.assertions.verdict()));
     }
+    if suite.checks.iter().all(|check| check.check != "never") {
+        let found = reported::sanitizer_reports(dir);
+        checks.extend(found.map(|verdict| Check::new("never", expected("never", suite), verdict)));
+    }
     checks
 }
 

@@ -10,12 +10,11 @@ mod traces;
 use std::io;
 use std::path::PathBuf;
 
-use checker::history::{Recording, visible};
+use checker::history::Recording;
 use checker::trace::{PackedTrace, Trace};
 use checker::verdict::{Budget, Cause};
 pub(super) use lines::lines;
 use nemesis::target::Effect;
-use rundir::exits::ExitExcuse;
 use rundir::layout::RunDir;
 use rundir::{EndRecord, FaultOutcome, FaultSpan, MEMORY, MemorySample, Phase, RunRecord, StepRecord};
 
@@ -106,16 +105,6 @@ pub(super) fn read(dir: &RunDir) -> RecordedRun {
             recorded.reading_remarks.push("the recording process exited before the run did".to_owned());
         }
         Err(error) => recorded.damage = Some(error.to_string()),
-    }
-    for exit in recorded.record.iter().flat_map(|record| record.excused_exits(ExitExcuse::Fault)) {
-        // Skip the `note:` line of a panic. It is advice, not the panic message.
-        let mut lines = exit.last.lines().rev().map(str::trim);
-        let said = lines.find(|line| !line.is_empty() && !line.starts_with("note: ")).unwrap_or_default();
-        let said = visible(said);
-        let why = "because of what a fault did to its disk, memory or descriptors";
-        recorded
-            .reading_remarks
-            .push(format!("{} exited ({}) {why}; its last log line: {said}", exit.node, exit.status));
     }
     if let Err(freeze) = recorded.require_no_freeze(0..u64::MAX) {
         recorded.reading_remarks.push(freeze);

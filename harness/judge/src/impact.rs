@@ -4,7 +4,7 @@ use std::ops::Range;
 use std::time::{Duration, Instant};
 
 use checker::history::{Key, Operation, Outcome};
-use checker::properties::{Anomalies, Run, count_anomalies_with};
+use checker::properties::{Anomalies, Deliveries, Run, count_anomalies_with, count_deliveries};
 use checker::verdict::Budget;
 use rundir::Nanos;
 use suite::{ProgressKind, Suite};
@@ -17,14 +17,22 @@ const COUNTING_TIMEOUT: Duration = Duration::from_secs(60);
 impl RecordedRun {
     /// The lost updates and the stale reads of the whole run. `None` if not all of the history could be examined.
     pub fn anomalies(&self, suite: &Suite) -> Option<Anomalies> {
+        self.count(|run, budget| count_anomalies_with(run, &suite.loss_settings(), budget).ok())
+    }
+
+    /// What became of the elements of all queues, likewise.
+    pub fn deliveries(&self) -> Option<Deliveries> {
+        self.count(count_deliveries)
+    }
+
+    fn count<T>(&self, count: impl FnOnce(&Run<'_>, &Budget<'_>) -> Option<T>) -> Option<T> {
         if self.history_spent.is_some() || self.damage.is_some() {
             return None;
         }
-        let run = Run::of_history(&self.history, self.final_reads_from());
         let begun = Instant::now();
         let expired = || begun.elapsed() > COUNTING_TIMEOUT;
         let budget = Budget { expired: &expired, memory_bytes: JudgeLimits::default().memory };
-        count_anomalies_with(&run, &suite.loss_settings(), &budget).ok()
+        count(&Run::of_history(&self.history, self.final_reads_from()), &budget)
     }
 
     /// The times within `span` in which the clients asked for reads or writes, and none of them got one. `None` if nobody asked,

@@ -1,4 +1,4 @@
-//! Tells `lease-expiry` what a history does not show: the faults of the run, and its changes of the leader.
+//! Tells `lease-expiry` and `converges` what a history does not show: the faults of the run, and its changes of the leader.
 
 use checker::properties::names::LEASE_EXPIRY;
 use checker::properties::{self, Disturbances, Run};
@@ -34,13 +34,15 @@ pub(super) fn disturbances(suite: &Suite, recorded: &RecordedRun) -> Disturbance
         disturbances.periods.push(0..u64::MAX);
         return disturbances;
     };
+    let exits = record.exits.iter().map(|exit| exit.record.at);
+    disturbances.exits = Some(exits.chain(record.deaths.iter().map(|death| death.at)).collect());
     disturbances.periods.extend(record.freezes.iter().cloned());
     disturbances.periods.extend(record.leaders.iter().flatten().map(|leader| leader.at..leader.at));
     disturbances
         .leaders
         .extend(record.leaders.iter().flatten().map(|leader| (leader.at, leader.node.to_string())));
     // Steps also crash nodes and cut links, and those have no spans. What they leave in force lasts until the healing.
-    if !recorded.steps.is_empty() {
+    if recorded.steps.iter().any(|step| !step.is_control_flow() && !step.is_call()) {
         let healed = record.phases.iter().find(|phase| phase.phase == Phase::Recovery);
         disturbances.periods.push(0..healed.map_or(u64::MAX, |phase| phase.at));
     }

@@ -209,12 +209,19 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
 
     // Coverage is derived only now, so that a dropped check does not count as tested.
     let troubles = reported::troubles(suite, dir);
-    remarks.extend(remarks_on_nodes(suite, &troubles, recorded));
+    let exceptions = Exceptions::of_run(suite, dir, recorded);
+    let crash_notes = remarks_on_crashes(suite, &exceptions, &troubles, recorded);
+    remarks.extend(crash_notes.iter().cloned());
+    remarks.extend(remarks_on_nodes(recorded));
     let logged =
         troubles.into_iter().filter(|trouble| !trouble.is_excused).map(|trouble| trouble.text).collect();
-    let exceptions = Exceptions::of_run(suite, dir, recorded);
-    let mut exercised =
-        Exercised { logged, exceptions, audit: audit.coverage, ..Exercised::new(plan, recorded, &checks) };
+    let mut exercised = Exercised {
+        logged,
+        exceptions,
+        crash_notes,
+        audit: audit.coverage,
+        ..Exercised::new(plan, recorded, &checks)
+    };
     let of_record = recorded.record.as_ref().map(|record| unchecked::of_record(suite, record));
     let unchecked =
         [unchecked::omissions(plan, dir, recorded, &checks), audit.unchecked, of_record.unwrap_or_default()];
@@ -348,16 +355,24 @@ fn remark_on_empty_plan(plan: &Plan) -> Option<String> {
     })
 }
 
-/// Remarks on the processes, their resources and their logs.
-fn remarks_on_nodes(suite: &Suite, troubles: &[reported::Trouble], recorded: &RecordedRun) -> Vec<String> {
-    let mut remarks = Vec::new();
-    if let Some(record) = &recorded.record {
-        remarks.extend(processes::remarks(suite, record));
-    }
-    remarks.extend(processes::unconfirmed_stop(&recorded.faults.spans));
+/// Remarks on the exits, the deaths of processes and the alarming log lines that violate nothing. Defects come first.
+fn remarks_on_crashes(
+    suite: &Suite,
+    exceptions: &Exceptions,
+    troubles: &[reported::Trouble],
+    recorded: &RecordedRun,
+) -> Vec<String> {
+    let defects = exceptions.after_faults.iter().filter(|exception| exception.is_fatal);
+    let of_processes = recorded.record.iter().flat_map(|record| processes::remarks(suite, record));
+    let of_logs = troubles.iter().map(reported::Trouble::remark);
+    defects.map(LoggedException::defect_remark).chain(of_processes).chain(of_logs).collect()
+}
+
+/// The other remarks on the nodes.
+fn remarks_on_nodes(recorded: &RecordedRun) -> Vec<String> {
+    let mut remarks = Vec::from_iter(processes::unconfirmed_stop(&recorded.faults.spans));
     remarks.extend(audit::exits_of_new_member(recorded));
     remarks.extend(recorded.leaks.iter().flat_map(LeakCheck::remarks));
-    remarks.extend(troubles.iter().map(reported::Trouble::remark));
     remarks.extend(recorded.assertions.remarks());
     remarks
 }

@@ -1,7 +1,7 @@
 //! The processes of the nodes that exited although no fault killed them.
 //!
 //! Invariant: only the exit of a node's first process is a violation by itself. A store may replace its other processes, and may stop
-//! them by a signal. So their deaths are remarks, unless the store file says `crashes: violation`.
+//! them by a signal. So by default, only a signal of the processor makes their deaths a violation. `crashes` in the store file changes that.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -11,6 +11,7 @@ use checker::verdict::{Actor, Coverage, Evidence, Verdict};
 use rundir::crash_message::Alarm;
 use rundir::exits::ExitExcuse;
 use rundir::{DeathRecord, ExitRecord, FaultOutcome, FaultSpan, RunRecord};
+use stores::facts::Crashes;
 use suite::Suite;
 
 use super::limitations::{self, Effect, Unseen};
@@ -18,6 +19,10 @@ use super::{undecided, violated};
 
 /// How many kinds of death get a remark, and how many deaths are shown as evidence.
 const SHOWN_MAX: usize = 4;
+/// The signals with which the processor stops a program.
+const DEFECT_SIGNALS: [&str; 4] = ["SIGSEGV", "SIGBUS", "SIGILL", "SIGFPE"];
+/// Only the program itself sends these. Erlang ends its resolver in that way at each start.
+const OWN_SIGNALS: [&str; 2] = ["SIGUSR1", "SIGUSR2"];
 
 /// The verdict of `nodes-stay-up`.
 pub(super) fn stay_up(suite: &Suite, record: &RunRecord) -> Verdict {
@@ -30,7 +35,7 @@ pub(super) fn stay_up(suite: &Suite, record: &RunRecord) -> Verdict {
     if !crashes.is_empty() {
         return violated("a process of a node crashed, and no fault had killed it".to_owned(), crashes);
     }
-    if counts_crashes(suite)
+    if suite.system.facts().crashes == Crashes::Violation
         && let Some(why) = limitations::reason(record, Effect::Hides(Unseen::Deaths))
     {
         return undecided(why);
@@ -41,6 +46,7 @@ pub(super) fn stay_up(suite: &Suite, record: &RunRecord) -> Verdict {
 /// Remarks on the exits and deaths that are no violation.
 pub(super) fn remarks(suite: &Suite, record: &RunRecord) -> Vec<String> {
     [
+        record.excused_exits(ExitExcuse::Fault).map(remark_on_exit_of_fault).collect(),
         remarks_on_exits(
             record.excused_exits(ExitExcuse::Damage),
             "after a fault had damaged its data. Refusing to run on such data is no violation",
@@ -60,6 +66,15 @@ pub(super) fn remarks(suite: &Suite, record: &RunRecord) -> Vec<String> {
         },
     ]
     .concat()
+}
+
+fn remark_on_exit_of_fault(exit: &ExitRecord) -> String {
+    // Skip the `note:` line of a panic. It is advice, not the panic message.
+    let mut lines = exit.last.lines().rev().map(str::trim);
+    let said =
+        visible(lines.find(|line| !line.is_empty() && !line.starts_with("note: ")).unwrap_or_default());
+    let why = "because of what a fault did to its disk, memory or descriptors";
+    format!("{} exited ({}) {why}; its last log line: {said}", exit.node, exit.status)
 }
 
 /// A hint to use `restart: always`, if the first unexpected exit looks deliberate.
@@ -109,8 +124,11 @@ fn remarks_on_exits<'r>(exits: impl Iterator<Item = &'r ExitRecord>, explanation
 fn remarks_on_deaths(suite: &Suite, record: &RunRecord) -> Vec<String> {
     let mut kinds: BTreeMap<_, (&DeathRecord, u64)> = BTreeMap::new();
     // A node that gives up kills its other processes. That is no news.
-    let is_news =
-        |death: &&DeathRecord| !violates(suite, death) && (death.is_crash || !record.has_crashed(death.node));
+    let is_news = |death: &&DeathRecord| {
+        !violates(suite, death)
+            && (death.is_crash || !record.has_crashed(death.node))
+            && !OWN_SIGNALS.contains(&death.signal.as_str())
+    };
     for death in record.deaths.iter().filter(is_news) {
         let kind = (Reverse(death.is_crash), death.is_excused, &death.program, &death.signal);
         kinds.entry(kind).or_insert((death, 0)).1 += 1;
@@ -128,12 +146,13 @@ fn remarks_on_deaths(suite: &Suite, record: &RunRecord) -> Vec<String> {
     kinds.into_values().take(SHOWN_MAX).map(remark).collect()
 }
 
-fn counts_crashes(suite: &Suite) -> bool {
-    suite.system.facts().crash_is_violation
-}
-
 fn violates(suite: &Suite, death: &DeathRecord) -> bool {
-    counts_crashes(suite) && death.is_crash && !death.is_excused
+    let counts = match suite.system.facts().crashes {
+        Crashes::Note => false,
+        Crashes::Defects => DEFECT_SIGNALS.contains(&death.signal.as_str()),
+        Crashes::Violation => death.is_crash,
+    };
+    counts && !death.is_excused
 }
 
 fn of_exit(exit: &ExitRecord) -> Evidence {

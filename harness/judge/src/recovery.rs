@@ -21,8 +21,8 @@ use stores::repair::RepairCause;
 use stores::system::NodeId;
 use suite::{Expect, SCRIPTED, Suite};
 
-pub(crate) use self::absent_nodes::unexplained_refusals;
 pub use self::absent_nodes::{describe_silence, is_in_doubt};
+pub(crate) use self::absent_nodes::{failed_restarts, unexplained_refusals};
 use super::evidence::RecordedRun;
 use super::judged::{Check, Expected};
 use super::{NODES_STAY_UP, RECOVERS, expected, processes, undecided, violated};
@@ -148,7 +148,7 @@ fn after_healing(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, heal
         };
     }
     if suite.expect == Expect::Safe
-        && let Some(doubt) = absent_nodes::late_removal(record)
+        && let Some(doubt) = absent_nodes::late_removal(record).or_else(|| absent_nodes::expulsion(record))
     {
         return undecided(doubt);
     }

@@ -15,6 +15,7 @@ use events::checks::{evidence, is_forbidden};
 use events::reported::{Report, Reported};
 use rundir::layout::RunDir;
 use rundir::{CatchUp, REPORTS, RunRecord};
+use stores::logs::LineMatch;
 use stores::system::StoreFacts;
 use suite::{CheckUse, Suite};
 
@@ -68,14 +69,29 @@ fn never(dir: &RunDir, recorded: &RecordedRun) -> Verdict {
     let found: Vec<Evidence> =
         reports(dir).filter(is_forbidden).take(SHOWN_MAX).map(|report| evidence(&report)).collect();
     match found.first() {
-        Some(first) => {
-            violated(format!("{} printed a line that its store file lists under `never`", first.actor), found)
-        }
+        Some(first) => sanitizer_reports(dir).unwrap_or_else(|| {
+            let summary = format!("{} printed a line that its store file lists under `never`", first.actor);
+            violated(summary, found.clone())
+        }),
         None => match skipped_lines(recorded) {
             Some(why) => undecided(why),
             None => holds(recorded.record.as_ref().map_or(0, |record| record.log_lines), "lines of the logs"),
         },
     }
+}
+
+/// The violation of `never` by a sanitizer. It counts whether or not the suite has that check.
+pub(super) fn sanitizer_reports(dir: &RunDir) -> Option<Verdict> {
+    let found =
+        Vec::from_iter(reports(dir).filter(is_of_sanitizer).take(SHOWN_MAX).map(|report| evidence(&report)));
+    let summary =
+        format!("a sanitizer reported an error in {}, and no fault explains it", found.first()?.actor);
+    Some(violated(summary, found))
+}
+
+fn is_of_sanitizer(report: &Report) -> bool {
+    is_forbidden(report)
+        && matches!(&report.what, Reported::Line(line) if line.finding == LineMatch::Sanitizer)
 }
 
 /// Says how much of the logs nobody has judged.
@@ -86,9 +102,13 @@ pub(super) fn skipped_lines(recorded: &RecordedRun) -> Option<String> {
 fn commit_advances(record: Option<&RunRecord>) -> Verdict {
     const UNIT: &str = "nodes that could be asked after the healing";
     let Some(record) = record else { return holds(0, UNIT) };
-    let Some(CatchUp { from, until, examined, standing }) = &record.catch_up else { return holds(0, UNIT) };
-    let is_member = |node| record.roster.as_ref().is_none_or(|roster| roster.state(node).is_member());
-    let standing = Vec::from_iter(standing.iter().filter(|standing| is_member(standing.node)));
+    let Some(CatchUp { from, until, examined, standing, .. }) = &record.catch_up else {
+        return holds(0, UNIT);
+    };
+    let votes = |node| {
+        record.roster.as_ref().is_none_or(|roster| roster.state(node).is_member() && !roster.is_learner(node))
+    };
+    let standing = Vec::from_iter(standing.iter().filter(|standing| votes(standing.node)));
     let Some(first) = standing.first() else {
         return holds(*examined, if *examined == 0 { UNIT } else { "nodes" });
     };
@@ -106,6 +126,20 @@ fn commit_advances(record: Option<&RunRecord>) -> Verdict {
     let summary =
         format!("the commit index of {} stood still for {seconds} s after everything was healed", first.node);
     violated(summary, standing.into_iter().map(item).collect())
+}
+
+/// A remark on the members that `commit-advances` has not judged, because they do not vote.
+pub(super) fn uncounted_members(suite: &Suite, record: &RunRecord) -> Option<String> {
+    let (catch_up, roster) = (record.catch_up.as_ref()?, record.roster.as_ref()?);
+    let demoted =
+        catch_up.standing.iter().map(|standing| standing.node).filter(|node| roster.is_learner(*node));
+    let nodes = Vec::from_iter(catch_up.non_voters.iter().copied().chain(demoted));
+    (!nodes.is_empty() && suite.checks.iter().any(|used| used.check == COMMIT_ADVANCES)).then(|| {
+        format!(
+            "not checked: whether the commit index of {} advances. It was behind, but a member that does not vote need not get entries",
+            stores::ids::list(&nodes)
+        )
+    })
 }
 
 /// Lines of one kind that look like trouble, and violate no check.
@@ -135,9 +169,8 @@ impl Trouble {
 pub(super) fn troubles(suite: &Suite, dir: &RunDir) -> Vec<Trouble> {
     let judges_never = suite.checks.iter().any(|check| check.check == "never");
     let mut kinds: BTreeMap<_, Trouble> = BTreeMap::new();
-    for report in
-        reports(dir).filter(|report| report.logged().is_none() && !(judges_never && is_forbidden(report)))
-    {
+    let is_violation = |report: &Report| is_of_sanitizer(report) || (judges_never && is_forbidden(report));
+    for report in reports(dir).filter(|report| report.logged().is_none() && !is_violation(report)) {
         let Reported::Line(line) = &report.what else { continue };
         let first = || Trouble {
             first: evidence(&report),

@@ -8,6 +8,7 @@ use checker::history::{Op, Outcome, Reply};
 use cluster::control::{ClusterControl, NodeSignal};
 use stores::client::Completion;
 use stores::described::Keeps;
+use stores::described::sql::is_of_read_only_node;
 use stores::obstacle::excerpt;
 use stores::system::NodeId;
 
@@ -39,21 +40,28 @@ impl Trial {
         let begun = Instant::now();
         let limit = self.facts.recovery.unwrap_or(RECOVERY);
         self.successor(killed, begun, limit).await?;
-        let update = self.first_update(&others, 10_000, limit).await.map_err(|errors| {
-            self.ended(&others).unwrap_or_else(|| {
+        let update = match self.first_update(&others, 10_000, limit).await {
+            Ok(update) => update,
+            Err(errors) => {
+                let error = errors.most_frequent().unwrap_or("none");
+                if let Some(ended) = self.ended(&others) {
+                    return Err(ended);
+                } else if !self.facts.reports_leader && is_of_read_only_node(error) {
+                    return self.restart_fixed_primary(killed, oldest, begun).await;
+                }
                 let hint = if others.len() == 1 {
                     "one node of two is no majority, so try it with `--nodes 3`"
                 } else {
                     "check how the nodes learn of each other. If the store needs longer, raise `recovery:`. If it has no failover, \
                      you can still run suites on it"
                 };
-                format!(
+                return Err(format!(
                     "{killed} was killed, and no write succeeded within {}. The usual error was: {}\n  to fix it: {hint}",
                     took(begun),
-                    excerpt(errors.most_frequent().unwrap_or("none"))
-                )
-            })
-        })?;
+                    excerpt(error)
+                ));
+            }
+        };
         say("kill", &format!("{killed} was killed; the next write succeeded after {}", took(begun)));
         if self.read_at_survivors(oldest.clone(), &others).await {
             unchecked.clear();
@@ -68,6 +76,25 @@ impl Trial {
             self.read_at_restarted(oldest, killed).await;
         }
         self.cluster.describe_exit(killed).map_or(read, |ended| Err(format!("after its restart, {ended}")))
+    }
+
+    /// A database whose file names no `leader` has not promised a failover, so its replicas may stay read-only.
+    async fn restart_fixed_primary(
+        &self,
+        primary: NodeId,
+        oldest: Op,
+        killed_at: Instant,
+    ) -> Result<(), String> {
+        let hint = "if the database should fail over, check its setup, and add `leader` to the store file";
+        say(
+            "warning",
+            &format!(
+                "{} after the kill of {primary}, the other nodes were still read-only:\n{hint}",
+                took(killed_at)
+            ),
+        );
+        self.restart(primary).await?;
+        self.reads_back(oldest).await
     }
 
     /// Says whether a write has outlived the kill. If only the leader answers reads, nothing else shows that the store replicates.

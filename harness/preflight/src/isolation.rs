@@ -24,7 +24,9 @@ impl Trial {
             None => format!("the server did not report its level {}", meant(&outcome)),
         };
         say("isolation", &format!("clients ask for {asked}, and {answer}"));
-        if let Some(promise) = self.facts.promised_isolation(TransactionOptions::default()) {
+        if let Some(promise) =
+            self.facts.promised_isolation(TransactionOptions::default(), self.cluster.members().len() as u16)
+        {
             let at_replicas = if sql.reads == Reads::Replica { ", with reads at replicas" } else { "" };
             say("promise", &format!("transactions are checked for {promise}{at_replicas}"));
         }

@@ -114,7 +114,6 @@ impl Exits {
         let node = exited.node;
         *self.counts.entry(node).or_default() += 1;
         self.last.insert(node, now);
-        self.members.note_exit(node);
         if exited.was_killed_after_sigterm {
             self.first_kill_after_sigterm.get_or_insert(now);
         }
@@ -131,6 +130,7 @@ impl Exits {
             repair,
             ..facts_of(exited.status)
         };
+        self.members.note_exit(node, now, &facts);
         let mut record = record_of(node, now, exited.status, exited.answered == Answered::Never);
         let excuse = facts.excuse(&record);
         // Reading the logs at each kill would hold up the event loop.

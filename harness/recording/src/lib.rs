@@ -599,7 +599,10 @@ fn workload(plan: &Plan) -> Result<Box<dyn Workload>> {
     }
     let kind = workloads::find(&using.kind)
         .ok_or_else(|| failed(format!("no workload is called {}", using.kind)))?;
-    (kind.build)(&using.settings, using.clients, plan.streams.workload).map_err(failed)
+    let mut settings = using.settings.clone();
+    let is_eventual = plan.suite.system.facts().converges_ns.is_some();
+    settings.0.insert(workloads::OWN_KEYS.to_owned(), checker::params::Param::Flag(is_eventual));
+    (kind.build)(&settings, using.clients, plan.streams.workload).map_err(failed)
 }
 
 /// The processor time of this process so far, without its children.

@@ -7,12 +7,13 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster::cluster::Cluster;
-use cluster::control::{ClusterControl, ProcessState};
+use cluster::control::{ClusterControl, Endpoint, Link, ProcessState};
 use director::player::{Action, ActionStatus};
 use nemesis::target::Target;
 use parking_lot::{Mutex, MutexGuard};
 use rundir::Nanos;
-use rundir::roster::{ListedMembers, MemberFact, Roster};
+use rundir::exits::ExitFacts;
+use rundir::roster::{ListedMembers, MemberFact, Roster, Touches};
 use stores::described::Keeps;
 use stores::facts::StoreFacts;
 use stores::order::{MemberChange, MemberRole, Order};
@@ -36,6 +37,10 @@ struct State {
     facts: Vec<MemberFact>,
     /// The tickets of the steps whose answer says what has become of their change.
     pending: BTreeSet<u64>,
+    touches: Touches,
+    last_exit: Option<Nanos>,
+    /// The nodes that have failed for good. A restart only shows what would help them, so it is no excuse.
+    blamed: BTreeSet<NodeId>,
 }
 
 impl MemberLog {
@@ -56,13 +61,33 @@ impl MemberLog {
                 facts.push(MemberFact::Damaged { node });
             }
         }
-        Roster { nodes: nodes.len() as u16, facts }
+        let mut touches = self.state().touches.clone();
+        touches.disturbed.extend(self.cluster.paused_so_far());
+        Roster { nodes: nodes.len() as u16, facts, touches: Some(touches) }
+    }
+
+    fn disturb(&self, nodes: impl IntoIterator<Item = NodeId>) {
+        self.state().touches.disturbed.extend(nodes);
+    }
+
+    pub(super) fn note_blamed(&self, nodes: impl IntoIterator<Item = NodeId>) {
+        self.state().blamed.extend(nodes);
+    }
+
+    /// When any node has exited last.
+    pub(super) fn last_exit(&self) -> Option<Nanos> {
+        self.state().last_exit
     }
 
     /// Notes that the step with this ticket begins an action.
     pub(super) fn begin_step(&self, request: u64, action: &Action) {
         match action {
+            Action::Cut { links, .. } | Action::Partition { links, .. } => {
+                self.disturb(cut_off(links.iter().copied()))
+            }
+            Action::Timers { nodes, .. } => self.disturb(nodes.iter().copied()),
             Action::Order { orders } => {
+                self.disturb(orders.iter().map(|(node, _)| *node));
                 for (_, order) in orders {
                     self.note_request(request, order);
                 }
@@ -104,6 +129,11 @@ impl MemberLog {
 
     /// Notes a fault that is in the ledger.
     pub(super) fn begin_fault(&self, target: &Target) {
+        match target {
+            Target::Down(_) => {}
+            Target::Links(cut) => self.disturb(cut_off(cut.rules.iter().map(|(link, _)| *link))),
+            _ => self.disturb(target.aimed_at()),
+        }
         if let Some(node) = target.removed_for_good() {
             self.note_once(MemberFact::RemovalPlanned { node });
         }
@@ -122,8 +152,10 @@ impl MemberLog {
         }
     }
 
-    pub(super) fn note_exit(&self, node: NodeId) {
-        if self.store.keeps == Keeps::Nothing {
+    pub(super) fn note_exit(&self, node: NodeId, at: Nanos, facts: &ExitFacts) {
+        self.state().touches.crashed.extend(facts.is_of_fault().then_some(node));
+        self.state().last_exit = Some(at);
+        if self.store.keeps == Keeps::Nothing && !self.state().blamed.contains(&node) {
             self.note_once(MemberFact::LostItsState { node });
         }
     }
@@ -303,4 +335,21 @@ impl MemberLog {
     fn state(&self) -> MutexGuard<'_, State> {
         self.state.lock()
     }
+}
+
+/// The nodes that explain these bad links: those with the most of them, and both ends of any other one.
+fn cut_off(links: impl Iterator<Item = Link>) -> BTreeSet<NodeId> {
+    let between_nodes = |link: Link| match (link.from, link.to) {
+        (Endpoint::Node(from), Endpoint::Node(to)) => Some([from, to]),
+        _ => None,
+    };
+    let links = Vec::from_iter(links.filter_map(between_nodes));
+    let count = |node: &NodeId| links.iter().filter(|ends| ends.contains(node)).count();
+    let most = links.iter().flatten().map(count).max();
+    let is_centre = |node: &NodeId| Some(count(node)) == most;
+    let explain = |ends: &[NodeId; 2]| {
+        let has_centre = ends.iter().any(is_centre);
+        ends.iter().copied().filter(|node| !has_centre || is_centre(node)).collect::<Vec<_>>()
+    };
+    links.iter().flat_map(explain).collect()
 }

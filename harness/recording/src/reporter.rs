@@ -11,6 +11,7 @@ use cluster::cluster::{Cluster, Life, PrintedLine};
 use cluster::control::ClusterControl;
 use events::Nanos;
 use events::reported::{LogLine, Report, Reported, Status};
+use stores::facts::Crashes;
 use stores::logs::{LineMatch, LogReader, LogRules, without_colours};
 use stores::roles::RoleFacts;
 use stores::system::{NodeId, StoreFacts, View};
@@ -55,6 +56,7 @@ impl Reporter {
             let (role, rules) = facts.role_of(host).map_or(("", &nothing), |role| (&role.name, &role.logs));
             if !of_roles.contains_key(role) {
                 let reader = LogReader::new(rules).map_err(|why| format!("a pattern of `logs`: {why}"))?;
+                let reader = if facts.crashes == Crashes::Note { reader } else { reader.with_sanitizers() };
                 of_roles.insert(role, Arc::new(reader));
             }
             readers.insert(host, Arc::clone(&of_roles[role]));
@@ -81,7 +83,7 @@ impl Reporter {
             if matches!(finding, LineMatch::Event(_)) {
                 return true;
             }
-            let is_forbidden = *finding == LineMatch::Never && !line.is_excused;
+            let is_forbidden = finding.is_forbidden() && !line.is_excused;
             let count = self.trouble.entry((line.node, is_forbidden)).or_default();
             *count = count.saturating_add(1);
             *count <= TROUBLE_MAX

@@ -41,6 +41,9 @@ pub struct AuditRecord {
     /// From this time on, a fault may have kept writes from a replica, in a store that has not promised to send them again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub may_miss_writes_from: Option<Nanos>,
+    /// How many acknowledged updates no replica of an eventually consistent store had, after a crash that may have taken the only copy.
+    #[serde(default)]
+    pub lost_in_crashes: u64,
     pub readings: Vec<Reading>,
     /// The digests of the replicas, with writes between one round and the next.
     pub digests: Vec<DigestRound>,

@@ -230,6 +230,9 @@ pub struct CatchUp {
     /// How many nodes have reported their commit index.
     pub examined: u64,
     pub standing: Vec<StandingNode>,
+    /// The members that were behind, and that the store listed as not voting. Some stores send those no entries.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub non_voters: Vec<NodeId>,
 }
 
 /// A node whose commit index did not move, while its group went on to `highest`.
@@ -457,6 +460,12 @@ impl StepRecord {
     /// Whether it only steers its scenario, or waits. Such a step does nothing to the cluster.
     pub fn is_control_flow(&self) -> bool {
         ["assert", "call", "for-each", "if", "let", "parallel", "repeat", "wait"].contains(&self.verb())
+    }
+
+    /// Whether it is a call of a client.
+    pub fn is_call(&self) -> bool {
+        ["put", "get", "delete", "cas", "append", "add", "members", "lock", "unlock", "grant-lease"]
+            .contains(&self.verb())
     }
 
     /// One line for people.

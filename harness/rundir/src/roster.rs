@@ -17,6 +17,18 @@ pub struct Roster {
     pub nodes: u16,
     /// The requests, their answers and the lists are in the order of their times.
     pub facts: Vec<MemberFact>,
+    /// Older runs have none, so every removal counts as explained there.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub touches: Option<Touches>,
+}
+
+/// The nodes that the run has given the store a reason to remove.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Touches {
+    /// Those whose process a fault or a step has ended.
+    pub crashed: BTreeSet<NodeId>,
+    /// Those that went on running under a fault. Such a node may take healthy peers for dead.
+    pub disturbed: BTreeSet<NodeId>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -173,6 +185,15 @@ impl Roster {
 
     pub fn removed_by_store(&self) -> Vec<NodeId> {
         (1..=self.nodes).map(NodeId).filter(|node| self.state(*node) == MemberState::RemovedByStore).collect()
+    }
+
+    /// The nodes that the store has removed although no fault had touched them. `may_decide` says which nodes may have removed others.
+    pub fn expelled(&self, may_decide: impl Fn(NodeId) -> bool) -> Vec<NodeId> {
+        let Some(Touches { crashed, disturbed }) = &self.touches else { return Vec::new() };
+        let is_explained = |node: &NodeId| {
+            crashed.contains(node) || disturbed.contains(node) || disturbed.iter().copied().any(&may_decide)
+        };
+        self.removed_by_store().into_iter().filter(|node| !is_explained(node)).collect()
     }
 
     /// Whether the store has ever listed its members.

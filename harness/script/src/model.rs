@@ -562,6 +562,14 @@ impl Script {
         })
     }
 
+    /// Whether a step expects that a read is not answered.
+    pub fn expects_failed_read(&self) -> bool {
+        self.calls(|operation| {
+            operation.call.function == OpFunction::Get
+                && operation.expect.iter().any(|outcome| *outcome != OpExpect::Ok)
+        })
+    }
+
     /// Whether an operation is one of a lock.
     pub fn locks(&self) -> bool {
         self.calls(|operation| matches!(operation.call.function, OpFunction::Lock | OpFunction::Unlock))

@@ -4,6 +4,7 @@
 //! changed raftcheck's, a correct store would seem to lose writes.
 
 use percent_encoding::percent_decode_str;
+use stores::described::sql::LEFT_BRACE;
 use stores::described::sql::statements::{self, TABLES};
 use stores::described::sql::{SqlClient, ends_transaction, has_several_statements};
 use stores::described::{CallTemplate, Probe, RequestTemplate, StoreSetting, Transport};
@@ -97,7 +98,7 @@ fn connection_line(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -
     let client = &connection.client;
     [&client.user, &client.password, &client.database]
         .iter()
-        .for_each(|part| known.check_sent(part, &node.place, out));
+        .for_each(|part| known.check_sent(&part.replace(LEFT_BRACE, "%7B"), &node.place, out));
     Some(connection)
 }
 
@@ -133,8 +134,10 @@ fn parse(line: &str) -> Result<Connection, &'static str> {
         ),
     };
     let (user, password) = account.split_once(':').unwrap_or((account, ""));
-    let [user, password, database] =
-        [user, password, database].map(|part| percent_decode_str(part).decode_utf8_lossy().into_owned());
+    let [user, password, database] = [user, password, database].map(|part| {
+        let part = part.replace("%7B", LEFT_BRACE).replace("%7b", LEFT_BRACE);
+        percent_decode_str(&part).decode_utf8_lossy().into_owned()
+    });
     Ok(Connection {
         client: SqlClient { dialect, user, password, database, ..SqlClient::default() },
         named_port,
@@ -264,6 +267,10 @@ mod tests {
 
     #[test]
     fn a_connection_line_gives_the_port_the_account_and_a_probe() {
+        assert_eq!(
+            read("sql: 'mysql://me:%7Bb}@{address}/db'").unwrap().client.sql.unwrap().password,
+            "{left-brace}b}"
+        );
         let store = read("sql: 'mysql://me:p%40ss:w@rd@{address}:4000/my%20db', level: '{level}'").unwrap();
         let sql = store.client.sql.as_ref().unwrap();
         assert_eq!(

@@ -6,6 +6,7 @@ use checker::transactions::Isolation;
 use serde_json::{Value, json};
 use stores::described::maelstrom::{Exercise, FirstNode};
 use stores::described::{Description, Keeps, NodeRole, RequestTemplate, StatusField, TLS_FILES, Transport};
+use stores::facts::Crashes;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, scalar};
 use yaml::tree::YamlNode;
@@ -67,8 +68,9 @@ keys! {
     /// How long the store needs to replace a leader that is cut off. Without it, `--store` measures that.
     const FAILOVER: Key<Time> = key("failover", Time);
 
-    /// What it means if a further process of a node crashes.
-    const CRASHES: Key<Mode<bool>> = key("crashes", Mode(&[("note", false), ("violation", true)]));
+    /// What fails a run beside the crash of a node: a sanitizer's report and a further process that dies as by SIGSEGV, nothing, or also a process that aborts.
+    const CRASHES: Key<Mode<Crashes>> =
+        key("crashes", Mode(&[("defects", Crashes::Defects), ("note", Crashes::Note), ("violation", Crashes::Violation)]));
 
     /// What reads promise: `linearizable`, which is the default, or `read-after-write`. The placeholder of a
     /// setting with these values also works.
@@ -268,7 +270,9 @@ fn read_promises(fields: &mut Fields<'_>, store: &mut Description, out: &mut Dia
         store.first_node = FIRST_NODE.read(fields, out).unwrap_or(FirstNode::N0);
     }
     store.keeps = KEEPS.read(fields, out).or(store.maelstrom.map(|_| Keeps::Nothing)).unwrap_or_default();
-    store.crash_is_violation = CRASHES.read(fields, out);
+    let crashes = CRASHES.read(fields, out);
+    (store.crash_is_violation, store.crash_is_note) =
+        (crashes == Crashes::Violation, crashes == Crashes::Note);
     store.recovery_ns = RECOVERY.read_or_default(fields, out);
     store.startup_ns = STARTUP.read_or_default(fields, out);
     store.start_interval_ns = START_INTERVAL.read(fields, out);

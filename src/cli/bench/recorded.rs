@@ -59,7 +59,7 @@ fn measure(file: &Path, repeat: u32) -> Result<Measured, String> {
         return Err(": transactions are not measured here".to_owned());
     }
     let format = formats::detect(&text).ok_or(": this begins like no history that raftcheck knows")?;
-    let reading = check::usual_reading(format);
+    let reading = check::usual_reading(format, &text);
     let place = |line, column, problem: &dyn std::fmt::Display| format!(":{line}:{column}: {problem}");
     let mut recorded = formats::read(format, &text, &reading)
         .map_err(|error| place(error.line, error.column, &error.problem))?;

@@ -1,11 +1,11 @@
-//! A recorded history of logs, ids or echoes, from its operations to a verdict.
+//! A recorded history of logs, ids, echoes or a bank, from its operations to a verdict.
 
 use checker::history::formats::Recorded;
 use checker::history::visible;
 use checker::properties::RecordedExercise;
 use checker::verdict::{Verdict, counted};
 use serde_json::json;
-use util::exit::Exit;
+use util::exit::{Exit, Failure};
 
 use super::history::Cost;
 use super::names::ProcessNames;
@@ -18,11 +18,15 @@ pub(super) fn check(
     recorded: &Recorded,
     cost: &Cost<'_>,
     options: &Options,
-) -> Option<RenderedHistory> {
-    if options.specification().is_some() {
-        return None;
+) -> Result<Option<RenderedHistory>, Failure> {
+    let detected =
+        RecordedExercise::detect(&recorded.recording).filter(|_| options.specification().is_none());
+    let Some(mut exercise) = detected else { return Ok(None) };
+    if let (RecordedExercise::Bank { total }, Some(typed)) = (&mut exercise, &options.initial) {
+        let why =
+            || format!("--initial: a bank starts with a total such as 100, and not with {}", visible(typed));
+        *total = Some(typed.trim().parse().map_err(|_| Failure::usage(why()))?);
     }
-    let exercise = RecordedExercise::detect(&recorded.recording)?;
     let mut verdict = exercise.judge(&recorded.recording, &cost.budget);
     ProcessNames(&recorded.names).in_verdict(&mut verdict);
     let property = exercise.property().name;
@@ -61,18 +65,26 @@ pub(super) fn check(
         "remarks": remarks,
         "exit": exit.code(),
     });
-    Some(RenderedHistory { human, value, exit })
+    Ok(Some(RenderedHistory { human, value, exit }))
 }
 
 /// Says what was not done.
 fn left_out(exercise: RecordedExercise, options: &Options) -> Vec<String> {
     let display_options =
         [(options.display.html.is_some(), "--html"), (options.display.explain, "--explain")];
+    let is_bank = matches!(exercise, RecordedExercise::Bank { .. });
     let unused = display_options.into_iter().filter_map(|(given, option)| given.then_some(option));
-    let unused = unused.chain(options.first_for_operations());
+    let unused = unused.chain(
+        options
+            .first_for_operations()
+            .filter(|option| !(is_bank && ["--initial", "--independent"].contains(option))),
+    );
     let mut remarks: Vec<String> = unused
         .map(|option| format!("{option} was left out: it is not for the workload {}", exercise.name()))
         .collect();
+    if exercise == (RecordedExercise::Bank { total: None }) {
+        remarks.push("the reads were compared with each other; to compare them with the bank's total, pass --initial TOTAL".to_owned());
+    }
     if exercise == RecordedExercise::Log {
         remarks.push(
             "messages that are lost at the end of a log are found only if you check the run directory"

@@ -164,7 +164,7 @@ fn check(
     let format = options
         .format(formats::detect(&input.head))
         .ok_or_else(|| Failure::usage(format!("{name}:1:1: {}", input::why_no_history(&input.head))))?;
-    let reading = options.reading(format);
+    let reading = options.reading(format, &input.head);
     let mut recorded = match formats::read_from(format, &mut input.into_text(), &reading, &cost.budget) {
         Ok(recorded) => recorded,
         Err(ReadError::Spent(cause)) => {
@@ -175,15 +175,17 @@ fn check(
     if is_own && let Some(judged) = transactions::check_own(&name, &recorded, &cost, input_count, options) {
         return judged;
     }
-    if options.model == Some(ModelOption::ListAppend) {
+    if let Some(objects) = options.model.and_then(ModelOption::objects) {
         return Err(Failure::usage(format!(
-            "{name}: --model list-append is for transactions on lists, and this history has none"
+            "{name}: --model {} is for transactions on {}, and this history has none",
+            objects.model(),
+            objects.plural()
         )));
     }
     let why = "transactions (:txn), and this history has none";
     let left_out =
         options.consistency.map(|_| input_count.left_out(&name, "--consistency", why)).transpose()?;
-    if let Some(rendered) = super::exercises::check(&name, &recorded, &cost, options) {
+    if let Some(rendered) = super::exercises::check(&name, &recorded, &cost, options)? {
         return Ok(rendered);
     }
     let specification = match options.specification() {
@@ -265,6 +267,7 @@ fn judge(
     }
     remarks.extend(queues::remark_on_missing(&recorded.recording, specification, &verdict));
     remarks.extend(limits.advice(&verdict));
+    remarks.extend(remark_on_nil_reads(recorded, &verdict, options));
     let has_known_start = options.initial.is_some()
         || specification.starts_empty()
         || matches!(format, Format::Raftcheck | Format::PorcupineEtcd | Format::PorcupineKv);
@@ -332,6 +335,16 @@ fn side_by_side<T: Send>(
         let counting = std::thread::Builder::new().spawn_scoped(scope, count);
         (check(), counting.ok().and_then(|thread| thread.join().ok()).unwrap_or_else(count))
     })
+}
+
+/// Says what a pass owes to a default.
+fn remark_on_nil_reads(recorded: &Recorded, verdict: &Verdict, options: &Options) -> Option<String> {
+    let reads = match (verdict, options.nil_reads, recorded.ignored_reads()) {
+        (Verdict::Holds(_), None, 1) => "1 read of nil was".to_owned(),
+        (Verdict::Holds(_), None, count @ 2..) => format!("{count} reads of nil were"),
+        _ => return None,
+    };
+    Some(format!("{reads} ignored, as in Knossos; if nil means an absent value, pass --nil-reads exact"))
 }
 
 fn remarks_on_finals(recorded: &Recorded, specification: Specification, verdict: &Verdict) -> Vec<String> {

@@ -47,8 +47,8 @@ pub(super) struct Args {
 }
 
 /// How a history of this format is understood where nothing was typed.
-pub(super) fn usual_reading(format: Format) -> Reading {
-    Options::default().reading(format)
+pub(super) fn usual_reading(format: Format, head: &[u8]) -> Reading {
+    Options::default().reading(format, head)
 }
 
 /// The runs and histories that the paths lead to.

@@ -3,8 +3,10 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use checker::history::formats::{CasFailure, Format, Keys, NilReads, Reading, Specification};
-use checker::transactions::{Isolation, Objects};
+use checker::history::formats::{
+    CasFailure, Format, Keys, NilReads, Reading, Specification, has_collections,
+};
+use checker::transactions::{Isolation, Objects, objects_in};
 use clap::ValueEnum;
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use judge::JudgeLimits;
@@ -89,10 +91,10 @@ pub(super) struct Options {
     /// Whether every value is a pair [key value] of jepsen.independent
     #[arg(long, value_enum, num_args = 0..=1, require_equals = true, default_missing_value = "yes", value_name = "yes|no")]
     pub(super) independent: Option<YesNo>,
-    /// The first value of every key, as EDN [default: nil]
+    /// The first value of every key, as EDN [default: nil], or the total of a bank
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
     pub(super) initial: Option<String>,
-    /// The meaning of a read of nil [default: any for Knossos, otherwise exact]
+    /// The meaning of a read of nil [default: any for registers in a vector of Knossos, otherwise exact]
     #[arg(long, value_enum)]
     pub(super) nil_reads: Option<NilRead>,
     /// The meaning of a failed CAS [default: observe for raftcheck and porcupine-etcd, otherwise drop]
@@ -173,7 +175,7 @@ impl Options {
     /// printed.
     pub(super) fn contradiction(&self, paths: &[PathBuf], output: OutputFormat) -> Option<String> {
         let model = self.model.unwrap_or(ModelOption::Auto);
-        let transactions = model == ModelOption::ListAppend;
+        let transactions = model.objects().is_some();
         let named = model.name();
         let has_levels = matches!(model, ModelOption::Auto | ModelOption::Of(Specification::MultiRegister));
         if self.consistency.is_some() && !transactions && !has_levels {
@@ -183,7 +185,7 @@ impl Options {
         }
         if let (true, Some(option)) = (transactions, self.first_for_operations()) {
             return Some(format!(
-                "{option} is for single operations, and --model list-append is for transactions"
+                "{option} is for single operations, and --model {named} is for transactions"
             ));
         }
         let formats = [InputFormat::Raftcheck, InputFormat::PorcupineEtcd, InputFormat::PorcupineKv];
@@ -191,7 +193,7 @@ impl Options {
             let format = format.to_possible_value();
             let format = format.as_ref().map_or("", |value| value.get_name());
             return Some(format!(
-                "--input-format {format} has no transactions, and --model list-append is for them"
+                "--input-format {format} has no transactions, and --model {named} is for them"
             ));
         }
         if self.failed_cas.is_some() && !WITH_CAS.contains(&model) {
@@ -251,7 +253,7 @@ impl Options {
     pub(super) fn specification(&self) -> Option<Specification> {
         match self.model? {
             ModelOption::Of(specification) => Some(specification),
-            ModelOption::Auto | ModelOption::ListAppend => None,
+            ModelOption::Auto | ModelOption::ListAppend | ModelOption::RwRegister => None,
         }
     }
 
@@ -259,7 +261,7 @@ impl Options {
     /// transactions on registers are operations of the model `multi-register`, which also allows repeated values.
     pub(super) fn objects(&self, looks_like: impl FnOnce() -> Option<Objects>) -> Option<Objects> {
         let objects = match self.model.unwrap_or(ModelOption::Auto) {
-            ModelOption::ListAppend => Objects::Lists,
+            model @ (ModelOption::ListAppend | ModelOption::RwRegister) => return model.objects(),
             ModelOption::Auto => looks_like()?,
             ModelOption::Of(Specification::MultiRegister) => looks_like().map(|_| Objects::Registers)?,
             ModelOption::Of(_) => return None,
@@ -283,10 +285,16 @@ impl Options {
         self.consistency.unwrap_or_default()
     }
 
-    /// How a history of this format is read.
-    pub(super) fn reading(&self, format: Format) -> Reading {
+    /// How a history of this format is read. `head` is its beginning.
+    pub(super) fn reading(&self, format: Format, head: &[u8]) -> Reading {
         let nil_reads = self.nil_reads.unwrap_or(match format {
-            Format::KnossosEdn => NilRead::Any,
+            // That is the convention of Knossos for registers. Users of Elle and Jepsen write their histories as one vector too.
+            Format::KnossosEdn
+                if self.input_format == Some(InputFormat::Knossos)
+                    || (objects_in(head).is_none() && !has_collections(head)) =>
+            {
+                NilRead::Any
+            }
             _ => NilRead::Exact,
         });
         let failed_cas = self.failed_cas.unwrap_or(match format {

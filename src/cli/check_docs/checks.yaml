@@ -334,7 +334,7 @@
       summary: No node crashes or exits unless a fault has caused it.
       about: >-
         A node may exit after a fault has damaged its data, after it was removed from the cluster, or while
-        the cluster waits for its `repair`. The crash of a child process counts only if the store file says `crashes: violation`.
+        the cluster waits for its `repair`. A child process counts if it dies by SIGSEGV or a similar signal, and `crashes` in the store file changes that.
       needs: Nothing. It is part of every run.
       anomaly: |
         n3 is cut off, and falls behind.

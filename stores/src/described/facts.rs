@@ -169,7 +169,11 @@ impl Description {
             may_be_slow: true,
             has_stated_refusals: true,
             needs_installing: true,
-            crash_is_violation: self.crash_is_violation,
+            crashes: match (self.crash_is_violation, self.crash_is_note) {
+                (true, _) => crate::facts::Crashes::Violation,
+                (_, true) => crate::facts::Crashes::Note,
+                _ => crate::facts::Crashes::Defects,
+            },
             converges_ns: self.converges_ns,
             catch_up_ns: stated(self.catch_up_ns),
             failover_ns: stated(self.failover_ns),

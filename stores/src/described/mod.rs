@@ -152,9 +152,10 @@ pub struct Description {
     pub maelstrom: Option<maelstrom::Exercise>,
     /// The name of the first node for a Maelstrom program.
     pub first_node: maelstrom::FirstNode,
-    /// Whether it violates `nodes-stay-up` if a process of a node, other than its first one, dies by a crash signal that raftcheck
-    /// did not send. Otherwise that is a note.
+    /// This field and the next one are the stored form of [`crate::facts::Crashes`].
     pub crash_is_violation: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub crash_is_note: bool,
     /// How long the store needs to replace a leader that is cut off, in nanoseconds; 0: the file does not say.
     pub failover_ns: u64,
     /// The numbers of nodes that make sense. Empty: the file does not say.

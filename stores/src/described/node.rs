@@ -123,7 +123,7 @@ impl Described {
             dialect: database.dialect,
             level: database.level,
             reads: database.reads,
-            has_one_primary: store.front().leader.is_some() || store.sizes == [1],
+            has_one_primary: store.front().leader.is_some(),
             stated: store.isolation_by_level.clone(),
         })
     }

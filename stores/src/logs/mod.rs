@@ -18,6 +18,12 @@ const TROUBLE: &str = concat!(
     r"|Check failed: |(ERROR|WARNING): \w+Sanitizer|: runtime error: |WARNING: DATA RACE|^\[raftcheck: the service "
 );
 
+/// The first lines of the reports of sanitizers. A leak is only a note, and so is a warning about the sanitizer's own setup.
+const SANITIZER: &str = concat!(
+    r"ERROR: (Address|HWAddress|Memory|Thread|UndefinedBehavior)Sanitizer: |WARNING: MemorySanitizer: use-of",
+    r"|WARNING: ThreadSanitizer: (data race|heap-use-after-free)|^WARNING: DATA RACE|\.\w+:\d+:\d+: runtime error: "
+);
+
 macro_rules! log_events {
     ($($variant:ident $name:literal $kind:ident [$($capture:literal)*] $about:literal,)*) => {
         /// What a line of a log can report.
@@ -145,8 +151,17 @@ pub enum LineMatch {
     Event(LoggedEvent),
     /// The line matches a pattern of `never`.
     Never,
+    /// A sanitizer reports a bad access to memory, a data race or undefined behaviour.
+    Sanitizer,
     /// The line matches a pattern that gets a note, such as a panic or a failed assertion.
     Note,
+}
+
+impl LineMatch {
+    /// Whether such a line violates `never`, unless a fault explains it.
+    pub fn is_forbidden(&self) -> bool {
+        matches!(self, Self::Never | Self::Sanitizer)
+    }
 }
 
 /// An event, with all that its pattern has captured.
@@ -173,6 +188,7 @@ pub struct LoggedEvent {
 pub struct LogReader {
     events: Vec<(usize, LogEvent, Regex)>,
     never: Vec<Regex>,
+    sanitizer: Option<Regex>,
     notes: Vec<Regex>,
     group: Option<Regex>,
 }
@@ -206,6 +222,7 @@ impl LogReader {
         Ok(Self {
             events,
             never: rules.never.iter().map(|pattern| compile(pattern)).collect::<Result<_, _>>()?,
+            sanitizer: None,
             notes: notes.map(compile).collect::<Result<_, _>>()?,
             group: Some(&rules.group)
                 .filter(|group| !group.is_empty())
@@ -214,12 +231,19 @@ impl LogReader {
         })
     }
 
+    /// Lets the reports of sanitizers be [`LineMatch::Sanitizer`], and no notes.
+    pub fn with_sanitizers(self) -> Self {
+        Self { sanitizer: compile(SANITIZER).ok(), ..self }
+    }
+
     /// Everything that a line reports.
     pub fn read(&self, line: &[u8]) -> Vec<LineMatch> {
         let line = &*without_colours(line);
         let fits = |patterns: &[Regex]| patterns.iter().any(|pattern| pattern.is_match(line));
         let trouble = if fits(&self.never) {
             Some(LineMatch::Never)
+        } else if fits(self.sanitizer.as_slice()) {
+            Some(LineMatch::Sanitizer)
         } else {
             fits(&self.notes).then_some(LineMatch::Note)
         };

@@ -156,3 +156,24 @@ fn panics_and_reports_of_sanitizers_are_notes_in_any_store() {
     }
     assert_eq!(reader.read(b"DEBUG: nothing to panic about"), []);
 }
+
+#[test]
+fn only_the_errors_of_sanitizers_are_forbidden() {
+    let reader = LogReader::new(&LogRules::default()).unwrap().with_sanitizers();
+    for error in [
+        "==7==ERROR: AddressSanitizer: heap-use-after-free on address 0x602000000010",
+        "WARNING: ThreadSanitizer: data race (pid=12)",
+        "WARNING: DATA RACE",
+        "src/log.c:9:13: runtime error: signed integer overflow",
+    ] {
+        assert_eq!(reader.read(error.as_bytes()), [LineMatch::Sanitizer], "{error}");
+    }
+    for note in [
+        "==7==ERROR: LeakSanitizer: detected memory leaks",
+        "==7==WARNING: AddressSanitizer failed to allocate 0x10000000000 bytes",
+        "WARNING: ThreadSanitizer: memory layout is incompatible, possibly due to high-entropy ASLR.",
+        "http: panic serving 10.77.0.1:40: runtime error: index out of range",
+    ] {
+        assert_eq!(reader.read(note.as_bytes()), [LineMatch::Note], "{note}");
+    }
+}

@@ -1,6 +1,6 @@
 //! Histories as people have them, from the file to the exit code and the words.
 
-use super::{HOLDS, USAGE, VACUOUS, VIOLATED, check, judge};
+use super::{HOLDS, INCONCLUSIVE, USAGE, VACUOUS, VIOLATED, check, judge};
 use crate::support::{Place, finish, raftcheck};
 
 /// Calls, each followed by its answer: process, function, argument, answer.
@@ -236,4 +236,66 @@ fn elements_that_never_came_out_of_a_queue_are_counted() {
     with(("1", "dequeue", "nil", "7")).exits(HOLDS).prints("3 of 4 acknowledged elements");
     let all = with(("1", "drain", "nil", "[7 8 8 9]")).exits(HOLDS);
     assert!(!all.stdout.contains("never came out"), "{all}");
+}
+
+#[test]
+fn brackets_do_not_change_the_verdict_on_transactions() {
+    let text =
+        calls(&[("0", "txn", "[[:w :x 1]]", "[[:w :x 1]]"), ("0", "txn", "[[:r :x nil]]", "[[:r :x nil]]")]);
+    for text in [format!("[{text}]"), text] {
+        judge("h.edn", &text, &[]).exits(VIOLATED);
+        judge("h.edn", &text, &["--model", "rw-register"]).exits(VIOLATED).prints("model rw-register");
+    }
+}
+
+#[test]
+fn a_long_fork_breaks_snapshot_isolation() {
+    let history = |last_read| {
+        let both = "[[:r 0 nil] [:r 1 nil]]";
+        calls(&[
+            ("0", "write", "[[:w 0 1]]", "[[:w 0 1]]"),
+            ("1", "write", "[[:w 1 1]]", "[[:w 1 1]]"),
+            ("2", "read", both, "[[:r 0 1] [:r 1 nil]]"),
+            ("3", "read", both, last_read),
+        ])
+    };
+    let level = ["--consistency", "snapshot-isolation"];
+    judge("h.edn", &history("[[:r 0 1] [:r 1 1]]"), &level).exits(HOLDS);
+    judge("h.edn", &history("[[:r 0 nil] [:r 1 1]]"), &level).exits(VIOLATED);
+}
+
+#[test]
+fn the_reads_of_a_bank_have_one_total() {
+    let history = |reads: &[&str]| {
+        let transfer = "{:from 0, :to 1, :amount 5}";
+        let reads = reads.iter().map(|balances| ("0", "read", "nil", *balances));
+        calls(&Vec::from_iter([("1", "transfer", transfer, transfer)].into_iter().chain(reads)))
+    };
+    let right = history(&["{0 60, 1 40}", "[55 45]"]);
+    judge("h.edn", &right, &[]).exits(HOLDS).prints("--initial TOTAL");
+    judge("h.edn", &right, &["--initial", "100"]).exits(HOLDS);
+    judge("h.edn", &right, &["--initial", "90"]).exits(VIOLATED).prints("the total of the bank is 90");
+    judge("h.edn", &right, &["--initial", "much"]).exits(USAGE);
+    judge("h.edn", &history(&["[55 40]", "[55 45]", "[55 45]"]), &[])
+        .exits(VIOLATED)
+        .prints("100 in one read and to 95");
+    judge("h.edn", &history(&["[55 45]"]), &[]).exits(INCONCLUSIVE).prints("only one read");
+    judge("h.edn", &history(&["nil", "nil"]), &[]).exits(INCONCLUSIVE);
+    judge("h.edn", &history(&["[55 45]", "[55 45]", "[54.5 45]"]), &[]).exits(INCONCLUSIVE);
+    judge("h.edn", &history(&["[55 45]", "[55 40]", "[54.5 45]"]), &[]).exits(VIOLATED);
+}
+
+#[test]
+fn brackets_hide_no_element_that_a_queue_or_a_set_has_lost() {
+    for (update, read) in [("enqueue", "dequeue"), ("add", "read")] {
+        let lines = calls(&[("0", update, "1", "1"), ("1", read, "nil", "nil")]);
+        judge("h.edn", &lines, &[]).exits(VIOLATED);
+        judge("h.edn", &format!("[{lines}]"), &[]).exits(VIOLATED);
+    }
+}
+
+#[test]
+fn a_pass_counts_the_reads_of_nil_that_it_has_ignored() {
+    let lines = calls(&[("0", "write", "1", "1"), ("1", "read", "nil", "nil")]);
+    judge("h.edn", &format!("[{lines}]"), &[]).exits(HOLDS).prints("1 read of nil was ignored");
 }

@@ -32,6 +32,8 @@ const POSTGRES_TRAPS: &str = r#"prepare:
     CREATE TABLE traps (k text);
     CREATE FUNCTION trap() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
       IF NEW.k LIKE 'code-%' THEN RAISE 'trapped' USING ERRCODE = substr(NEW.k, 6);
+      ELSIF NEW.k = 'deposed' THEN SET app.deposed = yes;
+      ELSIF NEW.k = 'fence' THEN SET default_transaction_read_only = on;
       ELSIF NEW.k = 'expired' THEN RAISE 'Operation expired' USING ERRCODE = '40001';
       ELSIF NEW.k = 'terminated' THEN PERFORM pg_terminate_backend(pg_backend_pid());
       ELSIF NEW.k LIKE 'waits%' THEN SET LOCAL synchronous_commit = on;
@@ -48,9 +50,11 @@ client:
   tls: true
   failed: P0002
   cas:
+    - sql: DO $do$ BEGIN INSERT INTO traps VALUES ({key}); END $do$
     - sql: UPDATE raftcheck_kv SET v = {new} WHERE k = {key} AND v = {expected}
     - sql: DELETE FROM traps WHERE false
   session: SET search_path = app, public
+  each-transaction: INSERT INTO traps SELECT 'code-08007' WHERE current_setting('app.deposed', true) = 'yes'
   write:
     - sql: INSERT INTO raftcheck_kv VALUES ({key}, {value}) ON CONFLICT (k) DO UPDATE SET v = excluded.v
     - sql: SELECT pg_sleep(CASE {key} WHEN 'slow' THEN 600 ELSE 0 END), 1 / CASE {key} WHEN 'early' THEN 0 ELSE 1 END
@@ -63,7 +67,7 @@ fn postgres_with_tls_and_scram_gives_each_error_its_outcome() {
         return;
     }
     let settings = "ssl = on\n    ssl_cert_file = '{cert}'\n    ssl_key_file = '{cert-key}'\n    \
-                    synchronous_commit = local\n    synchronous_standby_names = 'absent'";
+                    client_min_messages = error\n    synchronous_commit = local\n    synchronous_standby_names = 'absent'";
     let replacements = [
         ("host all all all trust", "hostssl all all all scram-sha-256\n  password: s3cr@t"),
         ("deadlock_timeout = 10ms", settings),
@@ -78,6 +82,9 @@ fn postgres_with_tls_and_scram_gives_each_error_its_outcome() {
   - cas: { key: swapped, from: 15, to: 16, expect: ok }
   - cas: { key: swapped, from: 15, to: 17 }
   - get: { key: swapped, sees: 16 }
+  - cas: { key: "code-40001$do$", from: 1, to: 2, expect: ok }
+  - put: { key: json, value: '{"owner": "ann"}', expect: ok }
+  - get: { key: json, sees: '{"owner": "ann"}' }
   - put: { key: early, value: 2, expect: failed }
   - put: { key: slow, value: 3, timeout: 1s, expect: failed }
   - put: { key: code-40001, value: 4, expect: failed }
@@ -93,6 +100,10 @@ fn postgres_with_tls_and_scram_gives_each_error_its_outcome() {
   - wait: unknown(waiting)
   - get: { key: waits, sees: 12 }
   - put: { key: waits-again, value: 14, timeout: 3s, expect: [unknown, failed] }
+  - put: { key: deposed, value: 19, client: deposed, expect: ok }
+  - cas: { key: swapped, from: 20, to: 21, client: deposed, expect: failed }
+  - put: { key: fence, value: 17, client: fenced, expect: ok }
+  - put: { key: behind-fence, value: 18, client: fenced, expect: failed }
 "#;
     run_steps(&place("--from postgres", &replacements), steps);
 }
@@ -103,7 +114,8 @@ const MARIADB_TRAPS: &str = "client:
   write:
     - sql: REPLACE INTO raftcheck_kv VALUES ({key}, {value})
     - sql: >-
-        EXECUTE IMMEDIATE IF({key} LIKE 'code-%', CONCAT('SIGNAL SQLSTATE ''HY000'' SET MYSQL_ERRNO = ', SUBSTR({key}, 6)), 'DO 0')
+        EXECUTE IMMEDIATE IF({key} LIKE 'code-%', CONCAT('SIGNAL SQLSTATE ''HY000'' SET MYSQL_ERRNO = ', SUBSTR({key}, 6)),
+        IF({key} = 'fence', 'SET SESSION TRANSACTION READ ONLY', 'DO 0'))
 ";
 
 #[test]
@@ -124,6 +136,9 @@ fn mariadb_with_tls_and_a_password_rolls_back_after_the_error_of_a_statement() {
   - cas: { key: same, from: 5, to: 5, expect: ok }
   - cas: { key: same, from: 6, to: 7 }
   - get: { key: same, sees: 5 }
+  - append: { key: list, value: "a,b", expect: failed }
+  - put: { key: fence, value: 8, client: fenced, expect: ok }
+  - put: { key: behind-fence, value: 9, client: fenced, expect: failed }
 "#;
     run_steps(&place("--like mariadb", &[("    log-bin\n", tls), ("client:\n", MARIADB_TRAPS)]), steps);
 }

@@ -27,6 +27,7 @@ use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 use super::WorkloadKind;
 use crate::draw::Draws;
 use crate::keys::KeyPool;
+use crate::own_keys::OwnKeys;
 use crate::settings;
 use crate::sizes::{self, ValueSizes};
 use crate::step::{Context, Step, Workload};
@@ -82,6 +83,7 @@ fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>
         keys: KeyPool::of('r', params)?,
         values: UniqueValues::new(clients)?,
         once: WriteOnce::new(params, clients),
+        own: OwnKeys::new(params, &functions(params), clients),
         sizes: ValueSizes::new(params, seed)?,
         known: BTreeMap::new(),
         clients: BTreeMap::new(),
@@ -93,6 +95,7 @@ struct Register {
     keys: KeyPool,
     values: UniqueValues,
     once: WriteOnce,
+    own: OwnKeys,
     sizes: ValueSizes,
     /// The values that were seen for the keys in use.
     known: BTreeMap<Key, Known>,
@@ -160,8 +163,11 @@ enum Certainty {
 
 impl Workload for Register {
     fn next(&mut self, cx: &Context) -> Step {
-        let draw = self.draws.next(cx.client);
         self.clients.insert(cx.process, cx.client);
+        if let Some(op) = self.own.next(cx.client, &mut self.values) {
+            return Step::Call(op);
+        }
+        let draw = self.draws.next(cx.client);
         let op = match WORDS[draw.function] {
             "read" => Op::Read { key: self.sizes.take_unread().unwrap_or_else(|| self.keys.take(draw.slot)) },
             "write" => self.write(cx.client, draw.slot),
@@ -208,6 +214,7 @@ impl Workload for Register {
             .touched()
             .iter()
             .cloned()
+            .chain(self.own.final_reads())
             .chain(self.sizes.final_reads())
             .chain(self.once.final_reads());
         keys.map(|key| Op::Read { key }).collect()
@@ -254,6 +261,20 @@ mod tests {
                 _ => {}
             }
         }
+    }
+
+    #[test]
+    fn own_keys_get_only_functions_of_the_mix_and_are_read_at_the_end() {
+        let calls = |mix: &[(&str, u64)]| {
+            let mut params = with_mix(mix);
+            params.0.insert(crate::OWN_KEYS.to_owned(), Param::Flag(true));
+            let run = testing::run(&KIND, &params, 2, 1, 100);
+            let own = run.calls.iter().map(|call| &call.op).filter(|op| op.key().0.starts_with("own1-"));
+            assert!(own.clone().all(|op| run.final_reads.iter().any(|read| read.key() == op.key())));
+            Vec::from_iter(own.map(|op| op.name().to_owned())).join(" ")
+        };
+        assert_eq!(calls(&[("read", 1), ("write", 1)]), "write write");
+        assert_eq!(calls(&[("write", 1), ("delete", 1)]), "write write write delete write delete write");
     }
 
     #[test]

@@ -3,7 +3,8 @@
 //! The beginning of the text is enough if it holds that entry.
 
 use super::edn::{Edn, EdnReader};
-use super::entry::Field;
+use super::entry::{Field, HistoryEntry, Sink, TextPosition};
+use super::stream::Stream;
 use super::{Format, json, lines};
 
 /// The format, or `None` if the text begins like none of them.
@@ -46,4 +47,24 @@ fn is_jepsens(text: &[u8]) -> bool {
 fn of_lines(text: &[u8]) -> Option<Format> {
     let lines = text.split(|&byte| byte == b'\n').filter_map(|line| std::str::from_utf8(line).ok());
     lines.into_iter().find_map(lines::format)
+}
+
+/// Whether a history that begins like this works on queues, sets or counters, and not on registers.
+pub fn has_collections(text: &[u8]) -> bool {
+    struct Seen(bool);
+    impl Sink for Seen {
+        fn accept(&mut self, entry: &HistoryEntry<'_>, _: TextPosition) -> Result<(), String> {
+            let function = entry.get(Field::Function).and_then(Edn::word);
+            self.0 |= matches!(function, Some("enqueue" | "dequeue" | "add"));
+            Ok(())
+        }
+
+        fn held(&self) -> usize {
+            0
+        }
+    }
+    let mut seen = Seen(false);
+    // The reader of the whole text reports any mistake in it.
+    let _ = Stream::any().push(text, &mut seen);
+    seen.0
 }

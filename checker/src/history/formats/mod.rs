@@ -34,12 +34,12 @@ pub(crate) mod times;
 mod typed;
 mod usual;
 
-pub use detect::detect;
+pub use detect::{detect, has_collections};
 pub(crate) use pump::pump;
 pub use reader::{Reader, read, read_from};
 pub use specification::{Specification, UnknownFunction};
 
-use super::{History, ProcessId, Recording, Value};
+use super::{History, Outcome, ProcessId, Recording, Value};
 use crate::verdict::Cause;
 use entry::TextPosition;
 
@@ -129,6 +129,12 @@ pub struct Recorded {
 }
 
 impl Recorded {
+    /// The number of reads whose answer was ignored because it is nil.
+    pub fn ignored_reads(&self) -> usize {
+        let is_ignored = |outcome: Option<&Outcome>| matches!(outcome, Some(Outcome::Unknown(why)) if why == jepsen::SAYS_NOTHING);
+        self.recording.operations().filter(|operation| is_ignored(operation.outcome)).count()
+    }
+
     /// The events. A large recording takes several times its own memory in this form. Their times never decrease: an event
     /// that the text puts earlier than its predecessor gets the time of that predecessor.
     pub fn history(&self) -> History {

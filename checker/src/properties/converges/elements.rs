@@ -133,3 +133,29 @@ pub(in crate::properties) fn judge_final_reads(calls: &KeyCalls<'_, '_>, kind: &
     }
     Ok(())
 }
+
+/// No final read of a list shows an element more often than it may have been appended.
+pub(super) fn appear_once(calls: &KeyCalls<'_, '_>) -> Result<(), Verdict> {
+    let mut appends: FxHashMap<&Value, Vec<&Operation<'_>>> = FxHashMap::default();
+    for &update in calls.updates.iter().filter(|update| !update.failed()) {
+        if let Some(element) = element(update) {
+            appends.entry(element).or_default().push(update);
+        }
+    }
+    for read in &calls.finals {
+        let mut counts: FxHashMap<&Value, usize> = FxHashMap::default();
+        for element in shown(read)? {
+            let count = counts.entry(element).or_default();
+            *count += 1;
+            if let Some(appends) = appends.get(element).filter(|appends| appends.len() < *count) {
+                let summary = format!(
+                    "duplicate element: {} shows {element} in {} more often than it was appended",
+                    read.named("a final read"),
+                    read.call.op.key()
+                );
+                return Err(violated(summary, &[appends.as_slice(), &[read.call]].concat()));
+            }
+        }
+    }
+    Ok(())
+}

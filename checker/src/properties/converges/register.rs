@@ -1,7 +1,6 @@
 //! The reads of a register whose replicas may lag.
 //!
-//! Invariant: any write may win. A store that orders writes by the clocks of its nodes may keep an older one, so only
-//! `lost-commits` asks for the latest.
+//! Invariant: here, any write may win. `order` says which ones may not, and only `lost-commits` asks for the latest.
 
 use rustc_hash::FxHashMap;
 

@@ -3,18 +3,26 @@
 use super::*;
 
 /// Judges calls on one key that are a second apart. A call is `node function argument -> answer`; `final` begins the final reads,
-/// and `wait` lets the time to agree pass.
+/// and `wait` lets the time to agree pass. A call that begins with `+` is by the client of the one before it. `exit`, `clock` and `cut`
+/// are faults.
 fn on(calls: &str) -> Verdict {
     const SECOND: u64 = 1_000_000_000;
     let mut history = History::default();
     let mut final_reads_from = None;
     let mut time = 0;
-    for (process, call) in (0..).map(ProcessId).zip(calls.split(';').map(str::trim)) {
+    let mut process = ProcessId(0);
+    let (mut disturbances, mut exits) = (Disturbances::default(), Vec::new());
+    for call in calls.split(';').map(str::trim) {
         time += SECOND;
+        process.0 += u64::from(call.contains(" -> ") && !call.starts_with('+'));
+        let call = call.trim_start_matches('+');
         let Some((asked, answer)) = call.split_once(" -> ") else {
             match call {
                 "final" => final_reads_from = Some(history.events.len()),
                 "wait" => time += 3 * SECOND,
+                "exit" => exits.push(time),
+                "clock" => disturbances.first_clock_fault = Some(time),
+                "cut" => disturbances.periods.push(time..time + 3 * SECOND),
                 _ => panic!("{call}"),
             }
             continue;
@@ -33,7 +41,9 @@ fn on(calls: &str) -> Verdict {
         }
     }
     let history = packed(history);
-    let run = Run { convergence_ns: Some(3 * SECOND), ..Run::of_history(&history, final_reads_from) };
+    let disturbances = &Disturbances { exits: Some(exits), ..disturbances };
+    let run =
+        Run { convergence_ns: Some(3 * SECOND), disturbances, ..Run::of_history(&history, final_reads_from) };
     (find("converges").unwrap().judge)(&run, &Params::default(), &BUDGET)
 }
 
@@ -104,4 +114,45 @@ fn what_a_read_saw_is_real_and_lasts() {
     ] {
         assert_holds(&on(lagging));
     }
+}
+
+#[test]
+fn a_register_keeps_the_order_that_every_store_has() {
+    let ending = |updates: &str, last: &str| {
+        on(&format!("{updates}; wait; final; n1 read -> {last}; n2 read -> {last}"))
+    };
+    for (updates, last, words) in [
+        ("n1 write 1 -> ok; +n1 write 2 -> ok", "1", "lost write"),
+        ("n1 write 1 -> ok; cut; +n1 write 2 -> ok", "1", "the same client"),
+        ("exit; n1 write 1 -> ok; +n1 write 2 -> ok; exit; clock", "1", "lost write"),
+        ("n1 write 1 -> ok; +n1 delete -> ok; n2 write 2 -> ok", "1", "lost delete"),
+        ("n1 write 1 -> ok; +n1 delete -> ok; +n1 write 2 -> ok", "nil", "lost write"),
+        ("n1 write 1 -> ok; n1 delete -> ok", "1", "the last update"),
+        ("n1 write 1 -> ok; wait; n2 delete -> ok", "1", "the last update"),
+        ("n1 write 1 -> ok; wait; cut; n2 delete -> ok", "1", "the last update"),
+    ] {
+        assert_violated(&ending(updates, last), words);
+    }
+    for (updates, last, discarded) in [
+        ("n1 write 1 -> ok; n1 write 2 -> ok; n2 write 3 -> ok", "1", 2),
+        ("n1 write 1 -> ok; +n2 write 2 -> ok", "1", 1),
+        ("n1 write 1 -> ok; exit; +n1 write 2 -> ok", "1", 1),
+        ("clock; n1 write 1 -> ok; +n1 write 2 -> ok", "1", 1),
+        ("n1 write 1 -> ok; +n1 write 2 -> ?", "1", 0),
+        ("n1 write 1 -> ?; n1 write 2 -> ok", "1", 0),
+        ("n1 write 1 -> ok; n2 delete -> ok", "1", 1),
+        ("n1 write 1 -> ok; cut; wait; n2 delete -> ok", "1", 1),
+        ("n1 delete -> ok; +n1 write 2 -> ok; n2 delete -> ?", "nil", 0),
+    ] {
+        let Verdict::Holds(coverage) = ending(updates, last) else { panic!("{updates}") };
+        let counts = coverage.text().contains(&format!("{discarded} acknowledged update"));
+        assert_eq!(counts, discarded > 0, "{updates}: {}", coverage.text());
+    }
+}
+
+#[test]
+fn an_element_of_a_list_appears_as_often_as_it_was_appended() {
+    assert_violated(&on("n1 append 1 -> ?; final; n1 read -> [1 1]"), "duplicate element");
+    assert_holds(&on("n1 append 1 -> ?; n1 append 1 -> ok; final; n1 read -> [1 1]"));
+    assert_holds(&on("n1 add 1 -> ok; final; n1 members -> [1 1]"));
 }

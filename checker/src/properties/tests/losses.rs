@@ -181,25 +181,29 @@ fn losses_are_counted_over_all_keys_and_an_unknown_write_is_none() {
     let list = "1 invoke append l 1\n1 ok\n1 invoke append l 2\n1 ok\n1 invoke append l 3\n1 ok
                 3 invoke append l 4\n3 info\nfinal\n2 invoke read l\n2 ok [1]";
     assert_eq!(counts(list), (3, 2, vec![]));
-    let kinds = |found: Anomalies| (found.reverted_keys, found.lost_elements);
+    let kinds = |found: Anomalies| (found.discarded_updates, found.lost_elements);
     assert_eq!([kinds(anomalies(registers)), kinds(anomalies(list))], [(2, 0), (0, 2)]);
     let split = anomalies(&format!("{list}\n4 invoke read l\n4 ok [2,3]"));
     assert_eq!((split.lost_updates, split.diverged_keys, anomalies(list).diverged_keys), (0, 1, 0));
 }
 
 #[test]
-fn a_register_has_reverted_only_if_every_node_ends_with_a_value_older_than_an_acknowledged_one() {
-    let reverted = |before: &str, finals: &[u8]| {
+fn an_update_is_discarded_only_if_every_node_ends_with_a_value_that_was_acknowledged_before_it() {
+    let discarded = |before: &str, finals: &[u8]| {
         let reads: String = finals.iter().map(|value| format!("\n2 invoke read r\n2 ok {value}")).collect();
-        anomalies(&format!("{before}\nfinal{reads}")).reverted_keys
+        anomalies(&format!("{before}\nfinal{reads}")).discarded_updates
     };
-    assert_eq!(reverted(TWO_WRITES, &[1, 1]), 1);
-    assert_eq!(reverted(TWO_WRITES, &[1, 2]), 0, "one node lags");
-    assert_eq!(reverted("1 invoke write r 1\n3 invoke write r 2\n1 ok\n3 ok", &[1]), 0, "the writes overlap");
+    assert_eq!(discarded(TWO_WRITES, &[1, 1]), 1);
+    assert_eq!(discarded(TWO_WRITES, &[1, 2]), 0, "one node lags");
+    assert_eq!(
+        discarded("1 invoke write r 1\n3 invoke write r 2\n1 ok\n3 ok", &[1]),
+        0,
+        "the writes overlap"
+    );
     let seen = "1 invoke write r 1\n1 ok\n3 invoke write r 2\n3 info\n2 invoke read r\n2 ok 2";
-    assert_eq!(reverted(seen, &[1]), 0, "the later write was never acknowledged");
+    assert_eq!(discarded(seen, &[1]), 0, "the later write was never acknowledged");
     let late = "3 invoke write r 1\n3 info\n1 invoke write r 2\n1 ok";
-    assert_eq!(reverted(late, &[1]), 0, "a write of unknown outcome may land late");
+    assert_eq!(discarded(late, &[1]), 0, "a write of unknown outcome may land late");
 }
 
 #[test]

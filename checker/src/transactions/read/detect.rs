@@ -80,10 +80,19 @@ fn of_entry(entry: &HistoryEntry<'_>) -> Option<Sign> {
         (Some("txn") | None, Some(Edn::List(steps))) if !steps.is_empty() => {
             steps.iter().map(of_step).find(|sign| *sign != Sign::Reads).or(Some(Sign::Reads))
         }
+        (Some("read" | "write"), Some(Edn::List(steps)))
+            if !steps.is_empty() && steps.iter().all(is_of_register) =>
+        {
+            Some(Sign::Registers)
+        }
         (Some("txn"), _) => Some(Sign::Reads),
         (None, None | Some(Edn::Nil | Edn::List(_))) => None,
         _ => Some(Sign::Others),
     }
+}
+
+fn is_of_register(step: &Edn<'_>) -> bool {
+    matches!(step, Edn::List(parts) if parts.len() == 3 && matches!(parts[0].word(), Some("r" | "w")))
 }
 
 fn of_step(step: &Edn<'_>) -> Sign {

@@ -22,7 +22,7 @@ impl Offer {
             return Self::default();
         }
         let mut suite = subject.suite().clone();
-        subject.set_size(&mut suite.system, subject.sizes.iter().copied().max().unwrap_or(1));
+        subject.set_size(&mut suite, subject.sizes.iter().copied().max().unwrap_or(1));
         let nodes = suite.system.nodes;
         let random = ChaCha12Rng::seed_from_u64(0);
         let mut draft = Draft::new(subject, suite, &SearchOptions::TUNED.episode, &subject.without, random);

@@ -51,7 +51,7 @@ impl Draft<'_> {
         let options = TransactionOptions::of(settings);
         let reads = options.reads.or(facts.sql.as_ref().map(|sql| sql.reads));
         if reads == Some(Reads::Replica)
-            && let Some(promise) = facts.promised_isolation(options)
+            && let Some(promise) = facts.promised_isolation(options, self.suite.system.nodes)
             && let Some(check) = self.suite.checks.iter_mut().find(|used| used.check == ISOLATION)
         {
             check.settings.0.insert("level".to_owned(), Param::Text(promise));

@@ -150,8 +150,10 @@ impl Known {
     }
 
     /// Whether a finding of this command is the known one. `occurrences` are those of all its findings.
-    pub(super) fn is(&self, new: &Finding, occurrences: &[Finding]) -> bool {
+    /// While the bug `may_be_fixed`, a finding that only resembles it may be another bug.
+    pub(super) fn is(&self, new: &Finding, occurrences: &[Finding], may_be_fixed: impl Fn() -> bool) -> bool {
         let id = &self.reference.id;
+        let has_its_id = new.id() == *id || new.cause.as_ref().is_some_and(|cause| cause.had_own_id(id));
         let is_alike = match (&self.finding, &new.cause) {
             (Some(old), _) => is_same(old, new),
             (None, Some(cause)) => cause.is_or_was_covered_by(id),
@@ -164,7 +166,7 @@ impl Known {
                 && occurrence.file == self.reference.suite
                 && (has_no_id || occurrence.id().split('+').next() == id.split('+').next())
         };
-        is_alike
+        (is_alike && (has_its_id || !may_be_fixed()))
             || occurrences
                 .iter()
                 .any(|occurrence| is_its_failure(occurrence) && new.has_occurrence(occurrence))

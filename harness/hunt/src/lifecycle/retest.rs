@@ -239,7 +239,12 @@ impl Retests {
         let mut all = self.observations.clone();
         for known in &self.known {
             let mut own = Vec::new();
-            for new in findings.iter().filter(|new| known.is(new, occurrences)) {
+            let may_be_fixed = || {
+                let is_open =
+                    |review: Review| review.store == StoreChange::Changed && review.runs.failed == 0;
+                known.reference.suite.is_some() && self.review_so_far(known).is_some_and(is_open)
+            };
+            for new in findings.iter().filter(|new| known.is(new, occurrences, may_be_fixed)) {
                 let result = Observed::CameBack { found_as: new.id(), count: new.count() };
                 own.push(self.observation(known, Some(new.directory.as_ref()), result));
             }

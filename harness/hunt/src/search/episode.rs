@@ -67,9 +67,6 @@ impl KnownSymptoms {
 impl Hunt<'_> {
     /// Runs an episode on the worker that is being offered. It ends at once if the strategy has none.
     pub(super) async fn episode(&self, strategy: Strategy) -> Result<(), Failure> {
-        if let Some(kept) = self.next_kept(strategy) {
-            return self.retest(kept).await;
-        }
         let Some((seed, guide)) = self.choose(strategy) else { return Ok(()) };
         let saved = self.folder_for_files(&guide.start)?;
         // A saved cluster lives as long as any episode refers to it.
@@ -142,6 +139,15 @@ impl Hunt<'_> {
         .ending_at(move |check| known.ends_episode(check))
     }
 
+    /// The kept suite that may begin a run now. Once a finding has ended the search, only the early retests still may.
+    pub(super) fn due_retest(&self, strategy: Strategy) -> Option<&KeptSuite> {
+        let is_due_after_finding = self.has_final_finding()
+            && strategy == Strategy::Retests
+            && self.has_begun.get()
+            && !self.is_time_over();
+        self.next_kept(strategy).filter(|_| is_due_after_finding || self.may_begin_episode())
+    }
+
     /// The kept suite with the fewest runs among those that want one from this strategy. Each runs once. It goes on until the state of
     /// its finding is clear, but a hunt that keeps going does that within the share of the findings.
     fn next_kept(&self, strategy: Strategy) -> Option<&KeptSuite> {
@@ -165,7 +171,7 @@ impl Hunt<'_> {
         self.search.kept.iter().filter(wants_run).min_by_key(|kept| retests.begun(kept))
     }
 
-    async fn retest(&self, kept: &KeptSuite) -> Result<(), Failure> {
+    pub(super) async fn retest(&self, kept: &KeptSuite) -> Result<(), Failure> {
         let seed = self.search.seed.wrapping_add(self.state().retests.begun(kept));
         let (aim, Episode { mut suite, text }) = self.state().retests.begin(kept);
         if self.state().is_slowed {

@@ -279,10 +279,16 @@ impl<'a> Hunt<'a> {
 
     /// Whether more episodes could not change the verdict, or are not wanted.
     fn is_decided(&self) -> bool {
+        let has_final_finding = self.has_final_finding();
         let state = self.state();
-        (self.search.keep_going.is_none() && !state.occurrences.is_empty())
+        has_final_finding
             || self.search.episodes_max.is_some_and(|most| state.summary.episodes >= most)
             || state.failure.is_some()
+    }
+
+    /// Whether a finding has ended the search.
+    fn has_final_finding(&self) -> bool {
+        self.search.keep_going.is_none() && !self.state().occurrences.is_empty()
     }
 
     /// The result so far. Accepted findings are still among its findings.

@@ -62,7 +62,10 @@ impl Hunt<'_> {
     /// Adds an episode to the result.
     pub(super) async fn take(&self, run: &Run, purpose: &Purpose) -> Result<(), Failure> {
         self.take_exceptions(run, purpose);
-        if self.is_decided() || self.take_unfinished_recovery(run) {
+        // Only its kept suite can say whether a known finding is fixed, so that still counts after a new one.
+        let is_too_late =
+            || self.is_decided() && !(matches!(purpose, Purpose::Retest { .. }) && self.has_final_finding());
+        if is_too_late() || self.take_unfinished_recovery(run) {
             return Ok(());
         }
         if !self.counts(run, purpose) {
@@ -71,7 +74,7 @@ impl Hunt<'_> {
         }
         let doubt = if is_unconfirmed_outage(run) { self.doubt_about_stall(run).await? } else { None };
         // Another episode may have decided the hunt while this one waited for its new runs.
-        if self.is_decided() || self.take_failed_start(&mut self.state(), run, purpose) {
+        if is_too_late() || self.take_failed_start(&mut self.state(), run, purpose) {
             return Ok(());
         }
         self.count(run, purpose);
@@ -286,8 +289,7 @@ impl Hunt<'_> {
             return;
         }
         if self.search.keep_going.is_none() {
-            debug_assert!(self.state().occurrences.is_empty(), "the hunt ends at its first finding");
-            // The hunt reports only the first occurrence, so that one gets the worst anomaly of the run.
+            // The hunt reports only the first occurrence of a run, so that one gets the worst anomaly of the run.
             let anomaly =
                 occurrences.iter().filter_map(|occurrence| occurrence.cause.as_ref()?.anomaly).max();
             occurrences.truncate(1);

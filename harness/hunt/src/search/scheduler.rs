@@ -97,13 +97,21 @@ pub(super) struct Scheduler<'h, 'a> {
     hunt: &'h Hunt<'a>,
     calibration: Vec<Task<'h>>,
     episodes: Vec<Task<'h>>,
+    /// The runs of kept suites. They outlast a finding, because only they can say whether a known one is fixed.
+    retests: Vec<Task<'h>>,
     /// The tasks that investigate findings, each with its number. The most urgent comes first.
     investigations: Vec<(usize, Task<'h>)>,
 }
 
 impl<'h, 'a> Scheduler<'h, 'a> {
     pub(super) fn new(hunt: &'h Hunt<'a>) -> Self {
-        Self { hunt, calibration: hunt.calibration_tasks(), episodes: Vec::new(), investigations: Vec::new() }
+        Self {
+            hunt,
+            calibration: hunt.calibration_tasks(),
+            episodes: Vec::new(),
+            retests: Vec::new(),
+            investigations: Vec::new(),
+        }
     }
 
     /// Runs the hunt to its end. `report` is called a few times a second.
@@ -131,7 +139,7 @@ impl<'h, 'a> Scheduler<'h, 'a> {
     /// The strategies that may run now, the one that is furthest behind first.
     fn by_need(&self) -> Vec<Strategy> {
         if self.hunt.is_decided() {
-            return vec![Findings];
+            return vec![Retests, Findings];
         }
         let (subject, usual_run) = (self.hunt.subject(), self.hunt.usual_episode());
         // A run that has just begun counts as a usual one. Otherwise one strategy would get all workers that are free at once.
@@ -155,10 +163,15 @@ impl<'h, 'a> Scheduler<'h, 'a> {
         hunt.workers.offer(strategy, || {
             self.poll();
             let has_share = share(strategy, &hunt.subject()) > 0.0;
-            if has_share && hunt.workers.is_offered(strategy) && hunt.may_begin_episode() {
-                self.episodes.push(Box::pin(hunt.episode(strategy)));
-                self.poll();
+            if !has_share || !hunt.workers.is_offered(strategy) {
+                return;
             }
+            if let Some(kept) = hunt.due_retest(strategy) {
+                self.retests.push(Box::pin(hunt.retest(kept)));
+            } else if hunt.may_begin_episode() {
+                self.episodes.push(Box::pin(hunt.episode(strategy)));
+            }
+            self.poll();
         })
     }
 
@@ -173,6 +186,7 @@ impl<'h, 'a> Scheduler<'h, 'a> {
         };
         self.calibration.retain_mut(goes_on);
         self.episodes.retain_mut(goes_on);
+        self.retests.retain_mut(goes_on);
         self.investigations.retain_mut(|(_, task)| goes_on(task));
     }
 
@@ -193,6 +207,8 @@ impl<'h, 'a> Scheduler<'h, 'a> {
     fn is_done(&self) -> bool {
         let is_search_done = self.hunt.is_decided()
             || (self.hunt.is_time_over() && self.episodes.is_empty() && self.calibration.is_empty());
-        self.hunt.state().failure.is_some() || (is_search_done && self.investigations.is_empty())
+        let are_retests_done = self.retests.is_empty() && self.hunt.due_retest(Retests).is_none();
+        self.hunt.state().failure.is_some()
+            || (is_search_done && are_retests_done && self.investigations.is_empty())
     }
 }

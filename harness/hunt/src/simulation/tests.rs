@@ -385,6 +385,18 @@ fn kept_suites_and_requested_faults_get_half_of_the_time() {
 }
 
 #[test]
+fn each_kept_suite_runs_although_a_finding_has_ended_the_search() {
+    let options = Options { kept_suites: 8, ..until_first_finding(600) };
+    let hunted = hunt(with_bugs(&[Bug::new("linearizable", &["kill"])]), options);
+    assert!(!hunted.summary.findings.is_empty());
+    assert!(
+        !hunted.summary.kept_suites.text("ran").contains("ended first"),
+        "{:?}",
+        hunted.summary.kept_suites
+    );
+}
+
+#[test]
 fn ctrl_c_ends_the_work_on_a_finding_and_keeps_it() {
     let options = Options { interrupted_at: 10 * SECOND, ..until_first_finding(600) };
     let hunted = hunt(with_bugs(&[Bug::new("linearizable", &["kill"])]), options);

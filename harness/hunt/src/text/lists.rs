@@ -270,8 +270,8 @@ impl Summary {
             ("磁盘故障未触及的数据", "Data that disk faults did not reach", self.unreached_data()),
             ("日志中的可疑内容", "In the logs", shortened(logged, LOGGED_SHOWN)),
             (
-                "警告：节点在故障后记录了异常，并继续运行",
-                "Warning: exceptions that nodes logged after faults, and survived",
+                "警告：仅在故障后出现、但不构成违例的异常",
+                "Warning: exceptions that came only after faults, and violate no check",
                 shortened(self.exception_lines(language), EXCEPTIONS_SHOWN),
             ),
             ("疑似泄漏", "Possible leaks", self.leak_lines(language)),

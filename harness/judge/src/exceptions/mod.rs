@@ -1,8 +1,9 @@
-//! The exceptions that the nodes of a run have logged and survived.
+//! The exceptions that the nodes of a run have logged and survived, and the defects of which a node has died while it had an excuse.
 //!
 //! Invariant: no verdict depends on them, because a correct store may log an exception and go on. One run is too short to show which
 //! exceptions a store logs anyway, so it only reports those before its first fault, and a hunt uses those of all its runs as the control.
 
+mod defects;
 mod ordinary;
 #[cfg(test)]
 mod tests;
@@ -59,6 +60,15 @@ pub struct LoggedException {
     pub node: String,
     /// In nanoseconds since the start of the run.
     pub at: Nanos,
+    /// Whether the node has died of it, while a fault allowed it to exit.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_fatal: bool,
+}
+
+impl ExceptionKind {
+    fn of(trace: &Trace) -> Self {
+        Self { type_name: short(&trace.type_name), frame: short(&trace.frame) }
+    }
 }
 
 /// The exceptions of a run that are neither about a connection nor about an injected error.
@@ -66,7 +76,7 @@ pub struct LoggedException {
 #[serde(default)]
 pub struct Exceptions {
     pub without_faults: BTreeSet<ExceptionKind>,
-    /// The exceptions that came only after a fault, and that their nodes have survived.
+    /// The exceptions that came only after a fault, and that were survived or had an excuse.
     pub after_faults: Vec<LoggedException>,
 }
 
@@ -157,23 +167,29 @@ impl Exceptions {
         let Some(record) = &recorded.record else { return exceptions };
         let circumstances = Circumstances::new(suite, recorded, record);
         for (node, folder) in dir.node_dirs().unwrap_or_default() {
-            exceptions.add_log(&node, &read(&folder.join(TIMED_LOG)), &circumstances);
+            let traces = exceptions.add_log(&node, &read(&folder.join(TIMED_LOG)), &circumstances);
+            for defect in defects::of_node(record, &node, &traces, circumstances.aftermath) {
+                // It is a defect even if the store also logs and survives it without faults.
+                exceptions.without_faults.remove(&defect.kind);
+                exceptions.add(defect);
+            }
         }
         exceptions
     }
 
-    /// Adds the exceptions in the timed log of a node.
-    fn add_log(&mut self, node: &str, log: &[u8], circumstances: &Circumstances) {
+    /// Adds the exceptions that a node has survived. Returns all traces of its timed log.
+    fn add_log(&mut self, node: &str, log: &[u8], circumstances: &Circumstances) -> Vec<(Nanos, Trace)> {
         let all = log.split(|byte| *byte == b'\n').filter_map(timed_log::parse);
         let lines = Vec::from_iter(all.take_while(|(_, kind, _)| *kind != LineKind::Over));
         let deaths = circumstances.deaths.iter().filter(|(own, _)| own == node).map(|(_, at)| *at);
         let exits = lines.iter().filter(|(_, kind, text)| is_exit(*kind, text)).map(|(at, ..)| *at);
         let exits = Vec::from_iter(exits.chain(deaths));
-        for (at, trace) in timed_traces(&lines) {
-            if ordinary::is_about_connection(&trace) || circumstances.explain(&trace, node, at) {
+        let traces = timed_traces(&lines);
+        for &(at, ref trace) in &traces {
+            if ordinary::is_about_connection(trace) || circumstances.explain(trace, node, at) {
                 continue;
             }
-            let kind = ExceptionKind { type_name: short(&trace.type_name), frame: short(&trace.frame) };
+            let kind = ExceptionKind::of(trace);
             if circumstances.first_fault.is_none_or(|first| at < first) {
                 // The log of another node may have shown this kind after a fault. It is still ordinary.
                 self.after_faults.retain(|known| known.kind != kind);
@@ -182,15 +198,25 @@ impl Exceptions {
                 }
             } else if exits.iter().all(|exit| exit.abs_diff(at) > circumstances.aftermath) {
                 let message = short(&trace.message);
-                self.add(LoggedException { kind, count: 1, message, node: node.to_owned(), at });
+                self.add(LoggedException {
+                    kind,
+                    count: 1,
+                    message,
+                    node: node.to_owned(),
+                    at,
+                    is_fatal: false,
+                });
             }
         }
+        traces
     }
 
     fn add(&mut self, new: LoggedException) {
         let has_room = self.after_faults.len() < KINDS_MAX;
         match self.after_faults.iter_mut().find(|known| known.kind == new.kind) {
-            Some(known) if new.at < known.at => *known = LoggedException { count: known.count + 1, ..new },
+            Some(known) if (!new.is_fatal, new.at) < (!known.is_fatal, known.at) => {
+                *known = LoggedException { count: known.count + 1, ..new }
+            }
             Some(known) => known.count += 1,
             None if has_room && !self.without_faults.contains(&new.kind) => self.after_faults.push(new),
             None => {}

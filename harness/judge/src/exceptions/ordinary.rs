@@ -99,6 +99,11 @@ pub(super) fn is_defect(trace: &Trace) -> bool {
         || has_any(&trace.message, &DEFECT_MESSAGES)
 }
 
+/// A store may also assert that a system call has succeeded.
+pub(super) fn is_assertion(trace: &Trace) -> bool {
+    trace.type_name.ends_with("AssertionError") || trace.message.contains("assertion ")
+}
+
 pub(super) fn is_about_connection(trace: &Trace) -> bool {
     let is_network_io =
         has_any(&trace.type_name, &IO_TYPES) && has_any(&trace.frame.to_lowercase(), &NETWORK_FRAMES);

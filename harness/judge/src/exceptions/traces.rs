@@ -7,7 +7,7 @@ const MESSAGE_LINES_MAX: usize = 6;
 /// What begins a frame in Java, in JavaScript and in .NET.
 const FRAME_STARTS: [&str; 3] = ["\tat ", "    at ", "   at "];
 const CAUSE: &str = "Caused by: ";
-const PANIC: &str = "panic";
+pub(super) const PANIC: &str = "panic";
 
 /// One logged exception. Of a chain, it describes the root cause in Java, and the last exception in Python.
 #[derive(Debug)]
@@ -118,14 +118,18 @@ fn python(lines: &[&str], start: usize) -> Option<Trace> {
     Some(Trace::new(head, type_name, message, frame))
 }
 
-/// A panic that a deferred function has recovered and logged. The frames above that of `panic` belong to the handler.
+/// A panic that ends the program, or that a deferred function has recovered and logged. The frames above that of `panic` belong to the handler.
 fn go(lines: &[&str], start: usize) -> Option<Trace> {
     // Go prints two lines for each frame: the function, and its file after a tab.
     let calls = lines[start + 1..].as_chunks::<2>().0.iter().take_while(|call| call[1].starts_with('\t'));
     let frames = &lines[start + 1..][..2 * calls.count()];
-    let panic = frames.iter().rposition(|line| line.starts_with("panic("))?;
     let mut above = lines[start.saturating_sub(MESSAGE_LINES_MAX)..start].iter().rev();
-    let message = above.clone().find_map(|line| Some(&line[line.to_ascii_lowercase().find(PANIC)?..]));
+    // The runtime indents the panics that came while the first one unwound.
+    let mut heading = above.clone().take_while(|line| !line.starts_with("goroutine "));
+    let fatal = heading.find(|line| line.starts_with("panic: ")).copied();
+    let panic = frames.iter().rposition(|line| line.starts_with("panic(")).or(fatal.map(|_| 0))?;
+    let message = fatal
+        .or_else(|| above.clone().find_map(|line| Some(&line[line.to_ascii_lowercase().find(PANIC)?..])));
     let message = message.or(above.next().copied()).unwrap_or_default();
     let frame = stack::top_function(&frames[panic..], 0)?;
     Some(Trace::new(start, PANIC, message.trim_start_matches("panic: "), frame))

@@ -56,6 +56,9 @@ pub struct Exercised {
     pub skipped: Vec<Skipped>,
     /// How many processes crashed while their nodes went on, without a fault to explain it.
     pub crashes: u64,
+    /// The remarks on exits, crashes and alarming log lines that violate no check.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub crash_notes: Vec<String>,
     /// The nodes that served nothing after the healing.
     pub silent: Vec<String>,
     /// The assertions of the store that want to be reached, and whether they were.

@@ -32,9 +32,6 @@ const CLIENT_SUCCESSES_MIN: u64 = 3;
 const CONDITIONAL: [&str; 6] = ["cas", "acquire", "txn", "transfer", "dequeue", "watch"];
 /// The functions that a correct store may refuse every time, because each holder may have outlasted its lock or lease.
 const OF_HOLDERS: [&str; 3] = ["release", "fenced-write", "renew-lease"];
-/// The steps that only make a call.
-const CALL_STEPS: [&str; 10] =
-    ["put", "get", "delete", "cas", "append", "add", "members", "lock", "unlock", "grant-lease"];
 
 /// The calls of each function, in one run or in all episodes of a hunt.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -219,9 +216,7 @@ fn disturbances(suite: &Suite, recorded: &RecordedRun) -> Vec<Range<Nanos>> {
             }
         });
     }
-    let acts = |step: &&StepRecord| {
-        !step.is_control_flow() && (expects_failures || !CALL_STEPS.contains(&step.verb()))
-    };
+    let acts = |step: &&StepRecord| !step.is_control_flow() && (expects_failures || !step.is_call());
     let mut phases = recorded.record.iter().flat_map(|record| &record.phases);
     let healed = phases.find(|phase| phase.phase == Phase::Recovery).map_or(Nanos::MAX, |phase| phase.at);
     let steps = recorded.steps.iter().filter(acts).map(|step| step.from..healed);

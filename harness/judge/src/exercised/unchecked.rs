@@ -8,7 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use checker::history::{Outcome, visible};
 use checker::params::Param;
 use checker::properties;
-use checker::properties::names::{CONVERGES, ISOLATION, LEASE_EXPIRY, LINEARIZABLE, LOG_ORDER};
+use checker::properties::names::{
+    COMMIT_ADVANCES, CONVERGES, ISOLATION, LEASE_EXPIRY, LINEARIZABLE, LOG_ORDER,
+};
 use checker::verdict::Verdict;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
@@ -61,10 +63,13 @@ pub(crate) fn omissions(
 
 /// What the recorder itself could not find out: whether a node came back, and whether the disk faults reached all data.
 pub(crate) fn of_record(suite: &Suite, record: &RunRecord) -> Vec<Omission> {
-    let of_nodes = recovery::unexplained_refusals(suite, record)
+    let of_nodes = (recovery::unexplained_refusals(suite, record).into_iter())
+        .chain(recovery::failed_restarts(record))
         .map(|why| Omission::unjudged(Item::PartOfCheck(RECOVERS.to_owned()), why));
     let of_data = limitations::reasons(record, Effect::Hides(Unseen::Data));
-    of_nodes.into_iter().chain(of_data.map(|why| Omission::unjudged(Item::DiskData, why))).collect()
+    let of_commits = reported::uncounted_members(suite, record)
+        .map(|why| Omission::unjudged(Item::PartOfCheck(COMMIT_ADVANCES.to_owned()), why));
+    of_nodes.chain(of_commits).chain(of_data.map(|why| Omission::unjudged(Item::DiskData, why))).collect()
 }
 
 /// What keeps the verdicts of a judged run from being evidence.
@@ -260,12 +265,17 @@ pub(crate) fn vacuity(
 }
 
 /// Why a check holds only because it had nothing to judge, if it does.
-fn why_idle(check: &Check, recorded: &RecordedRun) -> Option<String> {
+fn why_idle(suite: &Suite, check: &Check, recorded: &RecordedRun) -> Option<String> {
     let Verdict::Holds(coverage) = &check.verdict else { return None };
     if coverage.examined == 0 {
         return Some(format!("`{}` had no {}", check.name, coverage.unit));
     }
-    (check.name == LINEARIZABLE && !recorded.history.operations().any(|call| is_observation(&call)))
+    // A scenario may test just that a node refuses a read, which it could have answered wrongly.
+    let has_read = || {
+        suite.script.as_ref().is_some_and(|script| script.expects_failed_read())
+            || recorded.history.operations().any(|call| is_observation(&call))
+    };
+    (check.name == LINEARIZABLE && !has_read())
         .then(|| "no read was answered, so `linearizable` had nothing to compare".to_owned())
 }
 
@@ -275,7 +285,7 @@ fn idle_named_check(plan: &Plan, recorded: &RecordedRun, checks: &[Check]) -> Op
     let is_named = |check: &&Check| {
         !plan.demands.is_kept_suite && find(&plan.suite, &check.name).is_some_and(|used| used.named)
     };
-    let why = checks.iter().filter(is_named).find_map(|check| why_idle(check, recorded))?;
+    let why = checks.iter().filter(is_named).find_map(|check| why_idle(&plan.suite, check, recorded))?;
     Some(format!("{why}. Give that check something to judge, or do not name it"))
 }
 
@@ -289,8 +299,11 @@ fn idle_history_checks(suite: &Suite, recorded: &RecordedRun, checks: &[Check]) 
     let is_of_history =
         |check: &&Check| properties::find(&check.name).is_some_and(|kind| !kind.needs.is_trace());
     // One check that had something to judge is enough, so it makes the whole result `None`.
-    let reasons: Vec<String> =
-        checks.iter().filter(is_of_history).map(|check| why_idle(check, recorded)).collect::<Option<_>>()?;
+    let reasons: Vec<String> = checks
+        .iter()
+        .filter(is_of_history)
+        .map(|check| why_idle(suite, check, recorded))
+        .collect::<Option<_>>()?;
     (!reasons.is_empty()).then(|| reasons.join("; "))
 }
 
@@ -339,6 +352,20 @@ mod tests {
         let answering = recorded(&Outcome::Ok(Reply::Value(Value::Nil)));
         assert_eq!(idle_history_checks(&suite, &answering, &checks), None);
         assert!(functions_without_success(&suite, &answering).is_empty());
+    }
+
+    #[test]
+    fn a_read_that_a_step_expects_to_fail_is_a_test() {
+        let is_idle = |get: &str| {
+            let text = format!(
+                "version: 1\nname: s\nsystem: {{ use: raftkv, nodes: 3 }}\nchecks: [linearizable]\nsteps: [get: {get}]\n"
+            );
+            let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+            let refusing = recorded(&Outcome::Failed("no leader".to_owned()));
+            why_idle(&suite, &held("linearizable", 20), &refusing).is_some()
+        };
+        assert!(is_idle("{ key: k }"));
+        assert!(!is_idle("{ key: k, expect: failed }"));
     }
 
     #[test]

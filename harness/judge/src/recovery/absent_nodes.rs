@@ -4,6 +4,7 @@
 //! may explain is undecided.
 
 use checker::verdict::{Actor, Evidence, Summary, Verdict};
+use rundir::exits::ExitExcuse;
 use rundir::plan::Plan;
 use rundir::roster::{MemberState, Roster};
 use rundir::{Absence, Nanos, RunRecord, Silence, SilentNode};
@@ -85,6 +86,39 @@ pub(super) fn late_removal(record: &RunRecord) -> Option<String> {
          list. If it was only slow to start, let the store wait longer for its members",
         silent.node
     ))
+}
+
+/// The doubt about nodes that the store has removed for no known reason. A busy host may have starved them, so that is no proof.
+pub(super) fn expulsion(record: &RunRecord) -> Option<String> {
+    let leaders = record.leaders.as_ref().filter(|leaders| !leaders.is_empty());
+    let may_decide = |node| leaders.is_none_or(|leaders| leaders.iter().any(|leader| leader.node == node));
+    let expelled = record.roster.as_ref()?.expelled(may_decide);
+    (!expelled.is_empty() && record.freezes.is_empty()).then(|| {
+        format!(
+            "the store has removed {} from its members, although no fault had touched {} or a leader. That is a bug, unless the \
+             host was too busy for its failure detector",
+            list(&expelled),
+            if expelled.len() == 1 { "it" } else { "them" }
+        )
+    })
+}
+
+/// A remark on each removed node whose restart has failed. It may have refused because of its removal, or be unable to start at all.
+pub(crate) fn failed_restarts(record: &RunRecord) -> impl Iterator<Item = String> {
+    let removed = record.roster.as_ref().map(Roster::removed_by_store).unwrap_or_default();
+    removed.into_iter().filter_map(|node| {
+        let exits = Vec::from_iter(record.exits.iter().filter(|exit| exit.record.node == node.to_string()));
+        let silence = record.silent.iter().find(|silent| silent.node == node).and_then(|silent| silent.absence.as_ref());
+        let how = match exits.last()? {
+            exit if exit.record.is_failed_start && exit.excuse() != Some(ExitExcuse::Expected) => "exited",
+            _ if silence == Some(&Absence::NotReady) => "was not ready",
+            _ => return None,
+        };
+        Some(format!(
+            "not checked: whether {node} can restart. It {how} after its restart, but the store had removed it meanwhile. A fault \
+             that ends before the removal would decide that"
+        ))
+    })
 }
 
 /// Why a node is neither cleared nor accused, and what would decide that.

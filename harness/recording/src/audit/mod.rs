@@ -20,7 +20,7 @@ use cluster::cluster::Cluster;
 use cluster::control::ClusterControl;
 use parking_lot::{Mutex, MutexGuard};
 use replicas::Tour;
-use rundir::audit::AuditRecord;
+use rundir::audit::{AuditRecord, Change};
 use rundir::plan::Plan;
 use rundir::{FaultOutcome, FaultSpan, Nanos, RunRecord};
 pub(super) use start_files::{inherit, save_files};
@@ -108,6 +108,11 @@ impl Auditor {
             let mut keys = self.keys();
             keys.record.may_miss_writes_from =
                 if keys.record.is_lag_limited { None } else { self.first_missable_write(&spans) };
+            // A store that orders updates by their timestamps may then put a delete before its write.
+            let clock_fault = spans.iter().filter(|span| span.kind == "clock").map(|span| span.start).min();
+            if let Some(at) = clock_fault.filter(|_| self.facts.converges_ns.is_some()) {
+                keys.record.keys.retain(|_, known| known.change == Change::Write || known.end < at);
+            }
             let troubles: Vec<_> = spans.iter().map(|span| span.start).chain(keys.failures.clone()).collect();
             sample::choose(&keys.record.keys, &troubles, self.settings.reads as usize)
         };

@@ -10,7 +10,7 @@ use std::time::Instant;
 use cluster::control::{ClusterControl, NodeSignal, ProcessState};
 use judge::audit_rules::{self, Answers};
 use rundir::Nanos;
-use rundir::audit::{Found, Gap, ReadMethod, Reading, Replica};
+use rundir::audit::{Change, Found, Gap, KeyRead, KnownKey, ReadMethod, Reading, Replica};
 use stores::described::{DIGEST, LOCAL_READ};
 use stores::order::{Order, OrderKind};
 use stores::system::{NodeId, ReadMode, Role};
@@ -203,13 +203,7 @@ impl<'a> Tour<'a> {
             passes.push((node, readers, reading));
         }
         if is_eventual {
-            // Such a store promises that its replicas agree. It may lose a write that only one of them had.
-            let reads = passes.iter().flat_map(|(_, _, reading)| &reading.reads);
-            let held: BTreeSet<u64> =
-                reads.filter(|read| read.found != Found::Nothing).map(|read| read.key).collect();
-            for key in self.sample.iter().filter(|key| !held.contains(key)) {
-                auditor.keys().record.keys.remove(key);
-            }
+            self.excuse_losses_in_crashes(passes.iter().map(|(_, _, reading)| reading));
         }
         let mut right = Vec::new();
         for (node, mut readers, mut reading) in passes {
@@ -229,6 +223,27 @@ impl<'a> Tour<'a> {
             self.unknown.settle(replica, &mut readers).await;
         }
         true
+    }
+
+    /// An eventually consistent store may lose an update that only one node had when it crashed.
+    fn excuse_losses_in_crashes<'r>(&self, readings: impl Iterator<Item = &'r Reading>) {
+        let last_exit = self.auditor.members.last_exit();
+        let record = &mut self.auditor.keys().record;
+        let has_update = |read: &&KeyRead| match record.keys.get(&read.key).map(|known| known.change) {
+            Some(Change::Delete) => read.found != Found::ItsValue,
+            _ => read.found != Found::Nothing,
+        };
+        let reads = Vec::from_iter(readings.flat_map(|reading| &reading.reads));
+        let held = BTreeSet::from_iter(reads.iter().copied().filter(has_update).map(|read| read.key));
+        for key in self.sample.iter().filter(|key| !held.contains(key)) {
+            // The times of a key from an earlier run are 0.
+            let may_be_lost =
+                |known: &KnownKey| known.end == 0 || last_exit.is_some_and(|at| at >= known.start);
+            if record.keys.get(key).is_some_and(may_be_lost) {
+                record.keys.remove(key);
+                record.lost_in_crashes += u64::from(reads.iter().any(|read| read.key == *key));
+            }
+        }
     }
 
     /// Whether a replica that was read has shown all acknowledged keys.

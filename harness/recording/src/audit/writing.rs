@@ -10,6 +10,7 @@ use checker::history::{Key, Op, Outcome};
 use rundir::audit::{AuditRecord, Change, KnownKey, key_name, value_of};
 use rundir::{Nanos, WritesRecord};
 use stores::client::Completion;
+use stores::system::NodeId;
 use tokio::sync::mpsc::UnboundedSender;
 use tokio::task::JoinSet;
 
@@ -64,21 +65,23 @@ impl Keys {
         self.record.next_key - 1
     }
 
-    /// The key to delete, if it is the turn of a delete. Its state is unknown from now on.
-    fn next_delete(&mut self) -> Option<u64> {
+    /// The key to delete and its write, if it is the turn of a delete. Its state is unknown from now on.
+    /// With `through`, it is a key whose write that node has acknowledged.
+    fn next_delete(&mut self, through: Option<NodeId>) -> Option<(u64, KnownKey)> {
         self.calls += 1;
         if !self.calls.is_multiple_of(DELETE_EVERY) {
             return None;
         }
-        let key = self.doomed.pop_front()?;
-        self.record.keys.remove(&key);
-        Some(key)
+        let fits =
+            |key| through.is_none() || self.record.keys.get(key).is_some_and(|write| write.node == through);
+        let key = self.doomed.remove(self.doomed.iter().position(fits)?)?;
+        self.record.keys.remove_entry(&key)
     }
 
-    /// Makes the state of a key unknown, before a step deletes it.
-    fn forget(&mut self, key: u64) {
-        self.record.keys.remove(&key);
+    /// Makes the state of a key unknown, before a step deletes it. Returns its write, if that was acknowledged.
+    fn forget(&mut self, key: u64) -> Option<KnownKey> {
         self.doomed.retain(|doomed| *doomed != key);
+        self.record.keys.remove(&key)
     }
 
     fn acknowledged(&mut self, key: u64, known: KnownKey) {
@@ -123,11 +126,11 @@ impl Auditor {
             let (auditor, sender) = (Arc::clone(self), sender.clone());
             writers.spawn(async move {
                 let mut writer = auditor.prober.through(home);
-                auditor.preload(&mut writer, &sender).await;
+                auditor.preload(&mut writer, home, &sender).await;
                 // Out of step, the writers leave no gaps.
                 tokio::time::sleep(interval.mul_f64(number as f64 / count as f64)).await;
                 loop {
-                    tokio::join!(tokio::time::sleep(interval), auditor.change_next(&mut writer));
+                    tokio::join!(tokio::time::sleep(interval), auditor.change_next(&mut writer, home));
                 }
             });
         }
@@ -135,10 +138,10 @@ impl Auditor {
     }
 
     /// Writes without a pause until the store has its first keys, or the time for them is over.
-    async fn preload(&self, writer: &mut Caller, sender: &UnboundedSender<Incoming>) {
+    async fn preload(&self, writer: &mut Caller, home: NodeId, sender: &UnboundedSender<Incoming>) {
         let unanswered_at = self.clock.now().saturating_add(self.clock.span(self.suite.quiesce()));
         while !self.keys().is_preloaded {
-            self.change_next(writer).await;
+            self.change_next(writer, home).await;
             let mut keys = self.keys();
             let time = self.settings.within_ns.saturating_mul(2);
             let deadline = keys.first_written_at.map_or(unanswered_at, |first| first.saturating_add(time));
@@ -153,18 +156,30 @@ impl Auditor {
         }
     }
 
-    async fn change_next(&self, writer: &mut Caller) {
+    async fn change_next(&self, writer: &mut Caller, home: NodeId) {
         let _not_paused = self.pause.read().await;
-        let doomed = if self.judges_deletes() { self.keys().next_delete() } else { None };
+        let through = self.facts.converges_ns.map(|_| home);
+        let doomed = if self.can_call("delete") { self.keys().next_delete(through) } else { None };
         match doomed {
-            Some(key) => self.change(writer, key, Change::Delete).await,
+            Some((key, write)) => self.delete(writer, key, write).await,
             None => self.write_new_key(writer).await,
         };
     }
 
-    /// An eventually consistent store may order a delete before a write that another node has taken.
-    fn judges_deletes(&self) -> bool {
-        self.can_call("delete") && self.facts.converges_ns.is_none()
+    /// An eventually consistent store may order a delete before its write, unless one node has taken both in one life.
+    async fn delete(&self, writer: &mut Caller, key: u64, write: KnownKey) -> Outcome {
+        let outcome = self.change(writer, key, Change::Delete).await;
+        let is_in_order = |delete: &KnownKey| {
+            write.node.is_some()
+                && delete.node == write.node
+                && write.end > 0
+                && self.members.last_exit().is_none_or(|at| at < write.start)
+        };
+        let keys = &mut self.keys().record.keys;
+        if self.facts.converges_ns.is_some() && !keys.get(&key).is_some_and(is_in_order) {
+            keys.remove(&key);
+        }
+        outcome
     }
 
     pub(super) async fn write_new_key(&self, writer: &mut Caller) -> Outcome {
@@ -176,14 +191,10 @@ impl Auditor {
     pub(super) async fn write_and_delete(&self, writer: &mut Caller) -> Outcome {
         let key = self.keys().new_key();
         let written = self.change(writer, key, Change::Write).await;
-        if !matches!(written, Outcome::Ok(_)) {
-            return written;
-        }
-        self.keys().forget(key);
-        if self.judges_deletes() {
-            self.change(writer, key, Change::Delete).await
-        } else {
-            writer.call(&delete_of(key)).await.outcome
+        let write = self.keys().forget(key);
+        match write {
+            Some(write) => self.delete(writer, key, write).await,
+            None => written,
         }
     }
 
@@ -226,7 +237,7 @@ mod tests {
         let known = |change| KnownKey { change, start: 1, end: 2, node: None };
         let (mut written, mut deleted) = (BTreeSet::new(), BTreeSet::new());
         for call in 0..400 {
-            if let Some(key) = keys.next_delete() {
+            if let Some((key, _)) = keys.next_delete(None) {
                 assert!(written.contains(&key) && deleted.insert(key));
                 assert!(!keys.record.keys.contains_key(&key));
                 keys.acknowledged(key, known(Change::Delete));

@@ -63,9 +63,16 @@ impl PostRunProbes<'_> {
             .wait
             .with("asking for the commit indexes", round(self.cluster.clone(), facts.clone()))
             .await?;
-        let examined = behind.len() as u64;
+        let asked = behind.len();
+        behind.retain(|_, commit| commit.index < commit.highest);
+        if !behind.is_empty() {
+            self.wait.with("asking for the members", self.members.ask_store()).await?;
+        }
         let roster = self.members.roster();
-        behind.retain(|node, commit| commit.index < commit.highest && roster.state(*node).is_member());
+        behind.retain(|node, _| roster.state(*node).is_member());
+        let non_voters =
+            Vec::from_iter(behind.extract_if(.., |node, _| roster.is_learner(*node)).map(|(node, _)| node));
+        let examined = (asked - non_voters.len()) as u64;
         let mut advances: BTreeMap<NodeId, u32> = BTreeMap::new();
         // A node that stands still may also let the calls of its clients time out.
         let serving = facts.serving(self.plan.suite.system.nodes);
@@ -95,7 +102,7 @@ impl PostRunProbes<'_> {
             });
         }
         if !behind.is_empty() {
-            // The judge excuses a node that the store has removed meanwhile.
+            // The judge excuses a node that the store has removed or demoted meanwhile.
             self.wait.with("asking for the members", self.members.ask_store()).await?;
         }
         // A node that makes no progress while its group hardly moves is neither cleared nor blamed.
@@ -106,7 +113,7 @@ impl PostRunProbes<'_> {
             .into_iter()
             .map(|(node, Commit { index, highest, .. })| StandingNode { node, index, highest })
             .collect();
-        Some(CatchUp { from, until: self.wait.clock.now(), examined, standing })
+        Some(CatchUp { from, until: self.wait.clock.now(), examined, standing, non_voters })
     }
 }
 

@@ -224,6 +224,8 @@ impl PostRunProbes<'_> {
     /// Restarts these nodes, and gives them their time for recovery once more. One that is not yet blamed is excused if that helps.
     async fn restart_nodes(&mut self, silent: Vec<&mut SilentNode>) {
         let nodes = Vec::from_iter(silent.iter().map(|silent| silent.node));
+        let blamed = silent.iter().filter(|silent| silent.silence == Silence::Confirmed);
+        self.members.note_blamed(blamed.map(|silent| silent.node));
         let restarted = self
             .wait
             .with("restarting the nodes that do not serve", restart(&self.cluster, &nodes, STOP_GRACE))

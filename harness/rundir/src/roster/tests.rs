@@ -41,7 +41,7 @@ fn listed(voters: &[NodeId]) -> MemberFact {
 
 #[track_caller]
 fn check(facts: &[MemberFact], state: MemberState, excuse: Option<Excuse>) {
-    let roster = Roster { nodes: 3, facts: facts.to_vec() };
+    let roster = Roster { nodes: 3, facts: facts.to_vec(), touches: None };
     assert_eq!((roster.state(N3), roster.excuse(N3)), (state, excuse));
     let stored = serde_json::to_string(&roster).unwrap();
     assert_eq!(serde_json::from_str::<Roster>(&stored).unwrap(), roster);
@@ -107,7 +107,7 @@ fn the_latest_list_of_the_store_says_whom_it_has_removed_by_itself() {
 #[test]
 fn a_learner_is_a_member() {
     let list = ListedMembers { among: vec![N1, N2, N3], voters: vec![N1, N2], learners: vec![N3] };
-    let roster = Roster { nodes: 3, facts: vec![MemberFact::Listed(list)] };
+    let roster = Roster { nodes: 3, facts: vec![MemberFact::Listed(list)], touches: None };
     assert_eq!(
         (roster.state(N3), roster.is_learner(N3), roster.is_listed_as_voter(N3)),
         (Member, true, false)
@@ -119,7 +119,7 @@ fn a_removal_explains_an_exit_only_if_it_came_first() {
     let (all, without, exit) =
         (listed(&[N1, N2, N3]), listed(&[N1, N2]), MemberFact::Exited { node: N3, at: 7 });
     let had_removed = |facts: &[&MemberFact]| {
-        Roster { nodes: 3, facts: facts.iter().copied().cloned().collect() }.had_removed(N3, 7)
+        Roster { nodes: 3, facts: facts.iter().copied().cloned().collect(), touches: None }.had_removed(N3, 7)
     };
     assert!(had_removed(&[&all, &exit, &without]));
     assert!(had_removed(&[&without, &exit]));
@@ -131,8 +131,26 @@ fn a_removal_explains_an_exit_only_if_it_came_first() {
 #[test]
 fn the_first_list_after_the_healing_says_whether_a_removal_came_late() {
     let (all, without) = (listed(&[N1, N2, N3]), listed(&[N1, N2]));
-    let was_listed = |facts: Vec<MemberFact>| Roster { nodes: 3, facts }.was_listed_at_healing(N3);
+    let was_listed =
+        |facts: Vec<MemberFact>| Roster { nodes: 3, facts, touches: None }.was_listed_at_healing(N3);
     assert!(was_listed(vec![MemberFact::Healed, all.clone(), without.clone()]));
     assert!(!was_listed(vec![all.clone(), MemberFact::Healed, without]));
     assert!(!was_listed(vec![all]));
+}
+
+#[test]
+fn a_removal_is_explained_by_a_fault_at_the_node_or_at_one_that_decides() {
+    let (leader, other) = (NodeId(1), NodeId(2));
+    let expelled = |crashed: &[NodeId], disturbed: &[NodeId]| {
+        let list = ListedMembers {
+            among: vec![leader, other, N3],
+            voters: vec![leader, other],
+            learners: Vec::new(),
+        };
+        let [crashed, disturbed] = [crashed, disturbed].map(|nodes| nodes.iter().copied().collect());
+        let touches = Some(Touches { crashed, disturbed });
+        Roster { nodes: 3, facts: vec![MemberFact::Listed(list)], touches }.expelled(|node| node == leader)
+    };
+    assert_eq!([expelled(&[], &[]), expelled(&[leader], &[other])], [[N3], [N3]]);
+    assert!([expelled(&[N3], &[]), expelled(&[], &[N3]), expelled(&[], &[leader])].iter().all(Vec::is_empty));
 }

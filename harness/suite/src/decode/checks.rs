@@ -50,14 +50,33 @@ impl Suite {
         true
     }
 
+    /// Changes the size of the cluster. A level of isolation that was the promise for the old size becomes that for the new one.
+    pub fn resize(&mut self, nodes: u16) {
+        let (facts, options) = (self.system.facts(), TransactionOptions::of(&self.workload.settings));
+        let [old, new] =
+            [self.system.nodes, nodes].map(|nodes| facts.promised_isolation(options, nodes).map(Param::Text));
+        self.system.nodes = nodes;
+        let isolation = self.checks.iter_mut().find(|used| used.check == names::ISOLATION);
+        if let (Some(level), Some(new)) = (isolation.and_then(|used| used.settings.0.get_mut("level")), new)
+            && old.as_ref() == Some(level)
+        {
+            *level = new;
+        }
+    }
+
     /// The settings that say which updates count as lost: those of the check `lost-commits`, or else those of the store's promise.
     pub fn loss_settings(&self) -> Params {
         match self.checks.iter().find(|used| used.check == names::LOST_COMMITS) {
             Some(used) => used.settings.clone(),
             None => Params(
-                promised(&self.system.facts(), TransactionOptions::default(), names::LOST_COMMITS)
-                    .into_iter()
-                    .collect(),
+                promised(
+                    &self.system.facts(),
+                    self.system.nodes,
+                    TransactionOptions::default(),
+                    names::LOST_COMMITS,
+                )
+                .into_iter()
+                .collect(),
             ),
         }
     }
@@ -146,7 +165,7 @@ fn refuse_bank_at_weak_level(
     out: &mut Diagnostics,
 ) {
     let at_primary = TransactionOptions { reads: Some(Reads::Primary), ..options };
-    let promise = system.facts().and_then(|facts| facts.promised_isolation(at_primary));
+    let promise = system.facts().and_then(|facts| facts.promised_isolation(at_primary, system.nodes?));
     if let Some(level) =
         promise.as_deref().and_then(Isolation::named).filter(|level| !level.forbids(Anomaly::LostUpdate))
     {
@@ -269,7 +288,7 @@ fn all_that_fit(
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Option<Vec<CheckUse>> {
-    let facts = system.facts()?;
+    let (facts, nodes) = (system.facts()?, system.nodes?);
     let system = system.entry?;
     let fits = |check: &&CheckEntry| match check.evidence {
         _ if Applies::of(check.entry.name) == Applies::OnlyIfNamed => false,
@@ -289,7 +308,7 @@ fn all_that_fit(
         let place = super::SourceSpan::file(0..0);
         let mut fields = Fields::none(format!("`{}`", check.entry.name), place);
         let mut settings = settings::read(check.entry.settings, &mut fields, &Scope::default(), out)?.params;
-        settings.0.extend(promised(&facts, options, check.entry.name));
+        settings.0.extend(promised(&facts, nodes, options, check.entry.name));
         let timeout_ns = super::known(TIMEOUT);
         checks.push(CheckUse { check: check.entry.name.to_owned(), named: false, timeout_ns, settings });
     }
@@ -297,7 +316,12 @@ fn all_that_fit(
 }
 
 /// The settings with which a check asks no more and no less than the store promises.
-fn promised(store: &StoreFacts, options: TransactionOptions, check: &str) -> Vec<(String, Param)> {
+fn promised(
+    store: &StoreFacts,
+    nodes: u16,
+    options: TransactionOptions,
+    check: &str,
+) -> Vec<(String, Param)> {
     let word = |word: &str| Param::Text(word.to_owned());
     let settings = match check {
         names::LEASE_EXPIRY => vec![
@@ -307,7 +331,7 @@ fn promised(store: &StoreFacts, options: TransactionOptions, check: &str) -> Vec
         names::LOST_COMMITS if store.consistency == Consistency::ReadAfterWrite => {
             vec![("updates", Some(word("acknowledged")))]
         }
-        names::ISOLATION => vec![("level", store.promised_isolation(options).map(Param::Text))],
+        names::ISOLATION => vec![("level", store.promised_isolation(options, nodes).map(Param::Text))],
         // Maelstrom is content if any node delivers a message.
         names::LOG_ORDER if store.exercise.is_some() => vec![("tail", Some(word("at-some-node")))],
         names::LOG_ORDER => vec![("tail", store.converges_ns.map(|_| word("at-each-node")))],
@@ -358,7 +382,11 @@ fn check(
     let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
     fields.finish(out);
     let LocatedSettings { mut params, places } = read?;
-    let promised = system.facts().into_iter().flat_map(|facts| promised(&facts, options, named.name));
+    let promised = system
+        .facts()
+        .zip(system.nodes)
+        .into_iter()
+        .flat_map(|(facts, nodes)| promised(&facts, nodes, options, named.name));
     params.0.extend(promised.filter(|(setting, _)| !places.contains_key(setting.as_str())));
     Some(CheckUse { check: named.name.to_owned(), named: true, timeout_ns: timeout?.ns, settings: params })
 }

@@ -2,7 +2,7 @@
 //!
 //! Invariant: `COMMIT` is sent alone, after every other statement has succeeded, and the server has confirmed after each of them that the
 //! transaction is still open. So a call that ends earlier had no effect. A call that only reads is committed too, because a
-//! serializable database vouches for its reads only then.
+//! database vouches for its reads only then. A mismatch is such a read.
 
 use std::cmp::Ordering;
 use std::hash::{DefaultHasher, Hash, Hasher};
@@ -14,7 +14,7 @@ use vocabulary::sql::{Reads, TransactionOptions};
 use vocabulary::{Key, Op, Reply, Value};
 
 use super::super::sql::errors::{Commit, ErrorClass};
-use super::super::sql::statements::list_in;
+use super::super::sql::statements::{can_be_element, default_call, list_in};
 use super::super::sql::{Connection, Database, LoginError, Pool, Response};
 use super::super::{CallTemplate, DIGEST, ISOLATION_LEVEL, LOCAL_READ, Transport, steps};
 use super::{Ending, TemplateClient, before_the_change, fill_own, lets_go_on, meant, said, take};
@@ -89,11 +89,6 @@ impl TemplateClient {
         };
         let work = self.before_commit(&pool.database, &mut connection, call, op);
         let reply = match timeout_at(deadline.into(), work).await {
-            // A mismatch says that nothing has changed, whatever the other statements have done.
-            Ok(Ok(mismatch @ Reply::Mismatch(_))) => {
-                release(pool, node, connection, deadline).await;
-                return Ending::Reply(mismatch);
-            }
             Ok(Ok(reply)) => reply,
             Ok(Err(Stop::Ended(ending))) => {
                 release(pool, node, connection, deadline).await;
@@ -113,7 +108,9 @@ impl TemplateClient {
         match commit {
             Commit::Done => Ending::Reply(reply),
             Commit::RolledBack(why) => Ending::Conflict(why),
-            Commit::Unknown(why) if only_reads(op) => Ending::Refused(why),
+            Commit::Unknown(why) if only_reads(op) || matches!(reply, Reply::Mismatch(_)) => {
+                Ending::Refused(why)
+            }
             Commit::Unknown(why) => Ending::Unclear(why),
         }
     }
@@ -137,10 +134,20 @@ impl TemplateClient {
         for statement in &database.each_transaction {
             transaction.query(statement).await?;
         }
-        match steps_of(op) {
-            Some(steps) if call.steps.is_empty() => self.each_step(&mut transaction, op.key(), &steps).await,
-            _ => self.statements(&mut transaction, call, op).await,
+        if let Some(steps) = steps_of(op).filter(|_| call.steps.is_empty()) {
+            return self.each_step(&mut transaction, op.key(), &steps).await;
         }
+        // A mismatch says that nothing has changed, whatever the statements of the store file have done.
+        let has_savepoint = call.steps.iter().any(|step| !step.meanings.mismatch.is_empty())
+            && *call != default_call(&call.op, database.dialect);
+        if has_savepoint {
+            transaction.query("SAVEPOINT raftcheck").await?;
+        }
+        let reply = self.statements(&mut transaction, call, op).await?;
+        if has_savepoint && matches!(reply, Reply::Mismatch(_)) {
+            transaction.query("ROLLBACK TO SAVEPOINT raftcheck").await?;
+        }
+        Ok(reply)
     }
 
     /// Runs each step of a `txn` with the statements of `read`, `append` or `write`.
@@ -183,6 +190,18 @@ impl TemplateClient {
     ) -> Result<Reply, Stop> {
         let refused = |why| Stop::Ended(Ending::Refused(why));
         let mut values = self.placeholders(op);
+        let keys_of_texts = &transaction.database.keys_of_texts;
+        match op {
+            Op::Write { value, .. } | Op::Cas { new: value, .. } if list_in(value.clone()) != *value => {
+                keys_of_texts.lock().insert(op.key().clone());
+            }
+            Op::Append { value: Value::Text(text), .. } if !can_be_element(text) => {
+                return Err(refused(
+                    "a list in SQL cannot keep a comma, or spaces and quotes around an element".to_owned(),
+                ));
+            }
+            _ => {}
+        }
         let deciding = steps::deciding(&call.steps);
         let mut reply = Reply::Done;
         for (at, step) in call.steps.iter().enumerate() {
@@ -199,7 +218,8 @@ impl TemplateClient {
                 },
                 Ordering::Equal => match meant(step, &answer, op, &values) {
                     Ending::Reply(Reply::Value(value)) if matches!(op.name(), "read" | LOCAL_READ) => {
-                        reply = Reply::Value(list_in(value));
+                        let is_text = keys_of_texts.lock().contains(op.key());
+                        reply = Reply::Value(if is_text { value } else { list_in(value) });
                     }
                     Ending::Reply(mismatch @ Reply::Mismatch(_)) => return Ok(mismatch),
                     Ending::Reply(own) => reply = own,

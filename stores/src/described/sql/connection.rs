@@ -43,7 +43,7 @@ pub(in super::super) struct Response {
     /// The number of rows that the last statement has returned or matched. `None` if the server did not say.
     pub(super) count: Option<u64>,
     pub(in super::super) error: Option<ServerError>,
-    /// The first warning of PostgreSQL.
+    /// The first warning. MySQL sends only their number.
     pub(super) warning: Option<String>,
     /// Whether PostgreSQL has named the statement `ROLLBACK`, as it does for the `COMMIT` of an aborted transaction.
     pub(super) is_rolled_back: bool,
@@ -52,6 +52,16 @@ pub(in super::super) struct Response {
 impl Response {
     pub(in super::super) fn of_error(error: ServerError) -> Self {
         Self { error: Some(error), ..Self::default() }
+    }
+
+    /// The error, with the code of the server's own refusal, of a node at which this variable forbids writes.
+    pub(super) fn of_read_only_node(code: &str, variable: &str) -> Self {
+        let message = format!("the node takes no writes, because `{variable}` is on");
+        Self::of_error(ServerError { code: code.to_owned(), state: "25006".to_owned(), message })
+    }
+
+    pub(super) fn first_value(&self) -> Option<&str> {
+        self.rows.first()?.first()?.as_deref().filter(|_| self.error.is_none())
     }
 
     /// The rows as lines with tabs between the columns, and as a list of lists.
@@ -135,7 +145,7 @@ impl Connection {
         }
     }
 
-    /// Begins a transaction. With `needs_primary`, a node that takes no writes refuses it, even if it would only read.
+    /// Begins a transaction. With `needs_primary`, it is refused at a node that takes no writes, even if it would only read.
     pub(in super::super) async fn begin(
         &mut self,
         level: Option<Level>,

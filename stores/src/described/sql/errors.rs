@@ -42,6 +42,11 @@ pub(in super::super) fn is_read_only(code: &str) -> bool {
     READ_ONLY.contains(&code)
 }
 
+/// Whether the text of a failed call is such a refusal. It begins with the server's code.
+pub fn is_of_read_only_node(error: &str) -> bool {
+    error.split_once(':').is_some_and(|(code, _)| is_read_only(code))
+}
+
 impl Database {
     fn is_conflict(&self, error: &ServerError) -> bool {
         match self.dialect {

@@ -20,15 +20,23 @@ mod postgres;
 mod quoting;
 pub mod statements;
 
+use std::collections::HashSet;
+
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
+use vocabulary::Key;
 use vocabulary::sql::{Level, Reads};
 
 use super::fill::{Escaping, PlaceholderValues, fill};
 use super::outcome::Pattern;
 use crate::isolation::Dialect;
 pub(super) use connection::{Connection, Response};
+pub use errors::is_of_read_only_node;
 pub(super) use pool::{LoginError, Pool};
 pub use quoting::{ends_transaction, has_several_statements};
+
+/// Stands for a `{` that begins no placeholder, in the user, the password and the database of a [`SqlClient`].
+pub const LEFT_BRACE: &str = "{left-brace}";
 
 /// The SQL keys of `client`. The texts may hold the placeholders of settings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -65,12 +73,16 @@ pub(super) struct Database {
     pub(super) each_transaction: Vec<String>,
     failed: Vec<Pattern>,
     settings: PlaceholderValues,
+    /// The keys to which any client has written a text that looks like a list. A read does not say which of the two it expects.
+    pub(super) keys_of_texts: Mutex<HashSet<Key>>,
 }
 
 impl Database {
     /// The error says which setting has a value that its key does not take.
     pub(super) fn new(client: &SqlClient, settings: &PlaceholderValues) -> Result<Self, String> {
-        let filled = |text: &String| fill(text, settings, Escaping::Plain);
+        let with_brace =
+            settings.clone().into_iter().chain([("left-brace".to_owned(), "{".to_owned())]).collect();
+        let filled = |text: &String| fill(text, &with_brace, Escaping::Plain);
         let statements = |texts: &[String]| {
             texts
                 .iter()
@@ -97,6 +109,7 @@ impl Database {
             each_transaction: statements(&client.each_transaction),
             failed: client.failed.clone(),
             settings: settings.clone(),
+            keys_of_texts: Mutex::default(),
         })
     }
 

@@ -41,6 +41,8 @@ pub(in super::super) struct Connection {
     pub(super) socket: Socket,
     codec: PacketCodec,
     pub(super) is_in_transaction: bool,
+    /// Whether the open transaction may only read.
+    is_read_only: bool,
     /// The level that this session has last asked for.
     level: Option<Level>,
     /// The database, until a `USE` of it has succeeded. The login does not name it, because `prepare` may have yet to create it.
@@ -85,7 +87,14 @@ impl Connection {
         let mut codec = PacketCodec::default();
         codec.max_allowed_packet = MESSAGE_BYTES_MAX;
         let unused_database = Some(login.database.name.clone());
-        let mut connection = Self { socket, codec, is_in_transaction: false, level: None, unused_database };
+        let mut connection = Self {
+            socket,
+            codec,
+            is_in_transaction: false,
+            is_read_only: false,
+            level: None,
+            unused_database,
+        };
         let greeting = connection.receive().await?;
         if greeting[0] == ERROR {
             return Err(LoginError::Refused(error(&greeting)?));
@@ -168,7 +177,16 @@ impl Connection {
             }
             self.level = Some(level);
         }
-        self.query(if needs_primary { "START TRANSACTION READ WRITE" } else { "START TRANSACTION" }).await
+        if !needs_primary {
+            return self.query("START TRANSACTION").await;
+        }
+        // The server itself would let a user with enough privileges write in spite of `read_only`.
+        let response = self.query("START TRANSACTION; SELECT @@global.read_only").await?;
+        Ok(match response.first_value() {
+            Some(value) if !["0", "OFF"].contains(&value) => Response::of_read_only_node("1290", "read_only"),
+            Some(_) if self.is_read_only => Response::of_read_only_node("1792", "transaction_read_only"),
+            _ => response,
+        })
     }
 
     pub(super) async fn query(&mut self, query: &str) -> Result<Response, String> {
@@ -193,6 +211,7 @@ impl Connection {
                         ParseBuf(&packet).parse(CAPABILITIES).map_err(malformed)?;
                     let ok = ok.into_inner();
                     response.count = Some(ok.affected_rows());
+                    response.warning = (ok.warnings() > 0).then(|| "SHOW WARNINGS has its text".to_owned());
                     Ok(ok.status_flags())
                 }
                 ERROR => Err(error(&packet)?),
@@ -205,6 +224,7 @@ impl Connection {
                 Err(error) => return Ok(Response::of_error(error)),
             };
             self.is_in_transaction = status.contains(StatusFlags::SERVER_STATUS_IN_TRANS);
+            self.is_read_only = status.contains(StatusFlags::SERVER_STATUS_IN_TRANS_READONLY);
             if !status.contains(StatusFlags::SERVER_MORE_RESULTS_EXISTS) {
                 return Ok(response);
             }

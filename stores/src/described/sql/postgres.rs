@@ -89,9 +89,17 @@ impl Connection {
     ) -> Result<Response, String> {
         // A standby refuses SERIALIZABLE, so an application that reads there has to ask for the next level.
         let level = if needs_primary { level } else { level.map(|level| level.min(Level::RepeatableRead)) };
-        let mut modes = Vec::from_iter(level.map(|level| format!("ISOLATION LEVEL {level}")));
-        modes.extend(needs_primary.then(|| "READ WRITE".to_owned()));
-        self.query(&format!("BEGIN {}", modes.join(", "))).await
+        let begin = level.map_or("BEGIN".to_owned(), |level| format!("BEGIN ISOLATION LEVEL {level}"));
+        if !needs_primary {
+            return self.query(&begin).await;
+        }
+        // Only a warning says that a commit has stopped waiting for its standby. Neither statement takes a snapshot.
+        let query = format!("{begin}; SET LOCAL client_min_messages = warning; SHOW transaction_read_only");
+        let response = self.query(&query).await?;
+        Ok(match response.first_value() {
+            Some("on") => Response::of_read_only_node("25006", "transaction_read_only"),
+            _ => response,
+        })
     }
 
     pub(super) async fn query(&mut self, query: &str) -> Result<Response, String> {

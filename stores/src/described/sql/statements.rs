@@ -172,6 +172,11 @@ pub(in super::super) fn list_in(value: Value) -> Value {
     Value::List(items.split(',').filter(|_| !items.is_empty()).map(item).collect())
 }
 
+/// Whether a list gives this element back as it was appended.
+pub(in super::super) fn can_be_element(text: &str) -> bool {
+    list_in(Value::Text(format!(",{text}").into())) == Value::List(vec![values::value(text)])
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -183,6 +188,7 @@ mod tests {
             assert_eq!(read(text), Value::List(vec![Value::Int(5), Value::Int(17)]), "{text}");
         }
         assert_eq!(read("{}"), Value::List(Vec::new()));
+        assert!(can_be_element("five six") && !["5,6", " five", "\"five\""].into_iter().any(can_be_element));
         assert_eq!(read("five"), Value::Text("five".into()));
     }
 }
