@@ -267,14 +267,10 @@ fn judge(
     }
     remarks.extend(queues::remark_on_missing(&recorded.recording, specification, &verdict));
     remarks.extend(limits.advice(&verdict));
-    remarks.extend(remark_on_nil_reads(recorded, &verdict, options));
     let has_known_start = options.initial.is_some()
         || specification.starts_empty()
         || matches!(format, Format::Raftcheck | Format::PorcupineEtcd | Format::PorcupineKv);
-    if matches!(verdict, Verdict::Violated(_)) && !has_known_start {
-        remarks
-            .push("every key was assumed to start as nil; if that is wrong, pass --initial VALUE".to_owned());
-    }
+    remarks.extend(remark_on_defaults(recorded, &verdict, options, has_known_start));
     let (exit, why_vacuous) = exit_of(&verdict, calls.ok, || shows_anything(recorded, finals_only));
     remarks.extend(why_vacuous.map(str::to_owned));
     let took = begun.elapsed();
@@ -337,14 +333,29 @@ fn side_by_side<T: Send>(
     })
 }
 
-/// Says what a pass owes to a default.
-fn remark_on_nil_reads(recorded: &Recorded, verdict: &Verdict, options: &Options) -> Option<String> {
-    let reads = match (verdict, options.nil_reads, recorded.ignored_reads()) {
-        (Verdict::Holds(_), None, 1) => "1 read of nil was".to_owned(),
-        (Verdict::Holds(_), None, count @ 2..) => format!("{count} reads of nil were"),
-        _ => return None,
-    };
-    Some(format!("{reads} ignored, as in Knossos; if nil means an absent value, pass --nil-reads exact"))
+/// Says what a verdict owes to a default.
+fn remark_on_defaults(
+    recorded: &Recorded,
+    verdict: &Verdict,
+    options: &Options,
+    has_known_start: bool,
+) -> Option<String> {
+    match verdict {
+        Verdict::Violated(_) if !has_known_start => {
+            Some("every key was assumed to start as nil; if that is wrong, pass --initial VALUE".to_owned())
+        }
+        Verdict::Holds(_) if options.nil_reads.is_none() => {
+            let reads = match recorded.ignored_reads() {
+                0 => return None,
+                1 => "1 read of nil was".to_owned(),
+                count => format!("{count} reads of nil were"),
+            };
+            Some(format!(
+                "{reads} ignored, as in Knossos; if nil means an absent value, pass --nil-reads exact"
+            ))
+        }
+        _ => None,
+    }
 }
 
 fn remarks_on_finals(recorded: &Recorded, specification: Specification, verdict: &Verdict) -> Vec<String> {
