@@ -31,7 +31,7 @@ pub(crate) struct OwnKeys {
 }
 
 impl OwnKeys {
-    /// It calls no other functions than these of the workload.
+    /// `functions` are the functions of the workload. The calls on these keys use no others.
     pub(crate) fn new(params: &Params, functions: &[&str], clients: usize) -> Self {
         let is_on = params.0.get(OWN_KEYS) == Some(&Param::Flag(true)) && functions.contains(&"write");
         let is_possible =

@@ -234,7 +234,7 @@ pub struct Messages {
 }
 
 impl Numbers {
-    /// Those that say what became of the data, and that no delay of the host can change.
+    /// The numbers that describe the data. No delay of the host can change them.
     pub(crate) fn of_data(self) -> Self {
         let Self {
             checked_writes, lost_writes, has_diverged, is_loss_allowed, messages, missed_writes, ..

@@ -23,7 +23,7 @@ static BUILT_IN: LazyLock<Arc<RuleFile>> = LazyLock::new(|| {
 
 #[derive(Debug)]
 pub struct RuleFile {
-    /// Its name in messages.
+    /// The name of the file, as messages show it.
     pub file: String,
     pub(crate) source: String,
     pub(crate) root: YamlNode,

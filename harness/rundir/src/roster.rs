@@ -25,9 +25,9 @@ pub struct Roster {
 /// The nodes that the run has given the store a reason to remove.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Touches {
-    /// Those whose process a fault or a step has ended.
+    /// The nodes whose process a fault or a step has ended.
     pub crashed: BTreeSet<NodeId>,
-    /// Those that went on running under a fault. Such a node may take healthy peers for dead.
+    /// The nodes that kept running under a fault. Such a node may take healthy peers for dead.
     pub disturbed: BTreeSet<NodeId>,
 }
 

@@ -1,7 +1,7 @@
 //! The excused exits that are no orderly ones.
 //!
 //! A node may give up after a disk error, by `exit`, `abort` or a panic that quotes the error. A null pointer in the code that handles
-//! the error is a defect all the same. Invariant: no verdict depends on this, because the node was allowed to exit.
+//! the error is still a defect. Invariant: no verdict depends on this, because the node was allowed to exit.
 
 use rundir::exits::{ExitBasis, ExitExcuse, NodeExit};
 use rundir::{Nanos, RunRecord};
