@@ -68,10 +68,15 @@ pub trait ClusterControl: Send + Sync {
         Vec::new()
     }
 
-    /// Whether the node has got SIGTERM, and still runs.
+    /// Whether the node was asked to stop, and still runs.
     fn is_shutting_down(&self, node: NodeId) -> bool {
         let _ = node;
         false
+    }
+
+    /// What [`NodeSignal::Terminate`] does to this node: "SIGTERM".
+    fn stop_method(&self, _node: NodeId) -> String {
+        "SIGTERM".to_owned()
     }
 
     /// The line of its output that says best why a node has exited.
@@ -102,8 +107,8 @@ pub trait ClusterControl: Send + Sync {
         OWN.to_owned()
     }
 
-    /// The names of all programs that nodes can run.
-    fn programs(&self) -> Vec<String> {
+    /// The names of all versions that this node can run.
+    fn programs(&self, _node: NodeId) -> Vec<String> {
         vec![OWN.to_owned()]
     }
 

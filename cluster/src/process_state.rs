@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 pub enum NodeSignal {
     /// SIGKILL.
     Kill,
-    /// SIGTERM.
+    /// The orderly stop of the store, which is SIGTERM by default.
     Terminate,
     /// SIGSTOP.
     Pause,

@@ -75,7 +75,13 @@ pub(crate) async fn kill(nodes: &[NodeId], control: &dyn ClusterControl) -> Resu
     all_in(nodes, ProcessState::Down, control)
 }
 
-/// Sends SIGTERM to these nodes at once, and returns those that still run after `timeout`.
+/// How these nodes are asked to stop: "SIGTERM or SIGINT".
+pub(crate) fn stop_methods(nodes: &[NodeId], control: &dyn ClusterControl) -> String {
+    let methods = std::collections::BTreeSet::from_iter(nodes.iter().map(|node| control.stop_method(*node)));
+    Vec::from_iter(methods).join(" or ")
+}
+
+/// Asks these nodes to stop, all at once, and returns those that still run after `timeout`.
 pub(crate) async fn terminate(
     nodes: &[NodeId],
     timeout: Duration,

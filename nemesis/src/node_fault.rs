@@ -78,7 +78,9 @@ impl Fault for NodeFault {
 
 async fn stop_node(node: NodeId, timeout: Duration, control: &dyn ClusterControl) -> Injection {
     match moves::terminate(&[node], timeout, control).await {
-        Ok(running) if running.is_empty() => Injection::installed(format!("{node} exited after SIGTERM")),
+        Ok(running) if running.is_empty() => {
+            Injection::installed(format!("{node} exited after {}", control.stop_method(node)))
+        }
         Ok(_) => Injection::Indeterminate(format!("{node} did not exit within {timeout:?}")),
         Err(injection) => injection,
     }

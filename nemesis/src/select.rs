@@ -81,6 +81,11 @@ impl Selector {
         }
     }
 
+    /// Whether the cluster and its earlier faults decide its nodes, and no choice does.
+    pub(crate) fn has_fixed_nodes(self) -> bool {
+        matches!(self, Selector::All | Selector::Healed | Selector::Named(_) | Selector::Several(_))
+    }
+
     /// Whether it means this node by its name.
     pub(crate) fn names(self, node: NodeId) -> bool {
         self == Selector::Named(node) || matches!(self, Selector::Several(bits) if bits & bit(node) != 0)

@@ -29,7 +29,7 @@ pub(crate) const GRACE: Setting = Setting {
     name: "grace",
     kind: SettingType::Duration,
     default: Some("5s"),
-    doc: "How long a node may take to exit after SIGTERM.",
+    doc: "How long a node may take to exit after it was asked to stop.",
 };
 
 pub(crate) const THEN: Setting = Setting {

@@ -17,8 +17,6 @@ pub struct ClusterSnapshot {
     pub nodes: Vec<NodeSnapshot>,
     /// The spare hosts on which nothing runs.
     pub spares: Vec<NodeId>,
-    /// The programs that nodes can run.
-    pub programs: Vec<String>,
     /// The targets of the fault that ended last.
     pub healed: Vec<NodeId>,
     pub active: Claims,
@@ -37,6 +35,8 @@ pub struct NodeSnapshot {
     pub rules: Vec<(String, String)>,
     /// The program that it runs.
     pub program: String,
+    /// The versions that it can run.
+    pub programs: Vec<String>,
 }
 
 impl ClusterSnapshot {
@@ -54,10 +54,11 @@ impl ClusterSnapshot {
             view: seen(id),
             rules: control.own_rules(id),
             program: control.program(id),
+            programs: control.programs(id),
         });
         let spares = Self::free_spares(control);
         let healed = Vec::new();
-        Self { nodes: nodes.collect(), spares, programs: control.programs(), healed, active, fresh }
+        Self { nodes: nodes.collect(), spares, healed, active, fresh }
     }
 
     /// The spare hosts on which nothing runs at this moment.
@@ -147,6 +148,7 @@ mod tests {
             view,
             rules: Vec::new(),
             program: String::new(),
+            programs: Vec::new(),
         }
     }
 
@@ -154,7 +156,6 @@ mod tests {
         ClusterSnapshot {
             nodes,
             spares: Vec::new(),
-            programs: Vec::new(),
             healed: Vec::new(),
             active: Claims::default(),
             fresh: Duration::from_secs(1),

@@ -1,7 +1,7 @@
 //! Aims a fault within one group of nodes: a role, or a shard of a role.
 //!
 //! A fault chooses its target as if the group were the whole cluster. So `leader`, `majority` and `limit` mean those of the group.
-//! Invariant: the groups take turns, those that clients call first. A cut of links still reaches all hosts. In a cluster of one
+//! Invariant: the groups take turns, those that hold the data first. A cut of links reaches all hosts, and treats proxies as clients. In a cluster of one
 //! group, a fault draws the same random numbers as without this file.
 
 use std::collections::BTreeMap;
@@ -92,9 +92,10 @@ impl TargetSelector {
                 .push(node);
         }
         let mut groups: Vec<Vec<NodeId>> = groups.into_values().collect();
-        groups.sort_by_key(|group| (!self.facts.serves(group[0]), group[0]));
-        let called = groups.iter().filter(|group| self.facts.serves(group[0])).count();
-        groups[..called].rotate_left(self.seed as usize % called.max(1));
+        groups
+            .sort_by_key(|group| (!self.facts.holds_data(group[0]), !self.facts.serves(group[0]), group[0]));
+        let with_data = groups.iter().filter(|group| self.facts.holds_data(group[0])).count();
+        groups[..with_data].rotate_left(self.seed as usize % with_data.max(1));
         let named: Vec<NodeId> = match Selector::read(shot.settings, shot.hosts) {
             _ if groups.len() < 2 => return groups,
             Ok(Selector::All) => snapshot.ids(),
@@ -113,7 +114,11 @@ impl TargetSelector {
         let needs = (shot.kind.needs)(shot.settings);
         let text = |name| settings::text(shot.settings, name).ok();
         let is_last = self.facts.roles.last().is_some_and(|last| last.name == role.name);
-        text(ROLE).is_none_or(|name| name == role.name)
+        // A proxy keeps no data, so a fault of its disk would show nothing.
+        let is_wasted = role.is_proxy
+            && needs.disk.is_some()
+            && !Selector::read(shot.settings, shot.hosts).is_ok_and(Selector::has_fixed_nodes);
+        text(ROLE).map_or(!is_wasted, |name| name == role.name)
             && (role.tells_leader || !needs.roles)
             && needs.order.is_none_or(|order| role.orders.contains(&order))
             && (is_last || needs.spare.is_none())
@@ -145,6 +150,9 @@ impl TargetSelector {
             _ => {}
         }
         let acts_on_links = traits::of(shot.kind.name).is_some_and(|traits| traits.acts_on_links);
+        let proxies =
+            if acts_on_links { self.proxies_as_clients(group, shot.settings, whole) } else { Vec::new() };
+        seen.nodes.retain(|node| !proxies.contains(&node.id));
         if is_part && acts_on_links {
             name_the_cut(&mut settings, shot.hosts, &only(group, &seen), rng)?;
         } else if is_part {
@@ -172,9 +180,25 @@ impl TargetSelector {
                 let stays_out = crate::faults::removes_for_good(shot.kind.name, shot.settings);
                 Rejoined::of(target, stays_out, how, self.facts.recovery, among, whole)?
             }
+            (Target::Links(cut), ..) => Target::Links(cut.with_clients_at(&proxies)),
             (target, ..) => target,
         };
         Ok((fault, target))
+    }
+
+    /// The proxies, unless a fault of links is aimed at them or names its other ends.
+    fn proxies_as_clients(
+        &self,
+        group: &[NodeId],
+        settings: &Params,
+        whole: &ClusterSnapshot,
+    ) -> Vec<NodeId> {
+        let names_ends = settings::words(settings, "shape").is_ok_and(|shapes| shapes.contains(&"groups"))
+            || settings::text(settings, "peer").is_ok_and(|peer| peer != "all");
+        if names_ends || group.iter().any(|node| self.facts.is_proxy(*node)) {
+            return Vec::new();
+        }
+        whole.ids().into_iter().filter(|node| self.facts.is_proxy(*node)).collect()
     }
 
     /// The leader of another shard of the same role.

@@ -10,7 +10,7 @@ use suite::Bilingual;
 use suite::scenario::{Hits, TargetRole, Topic};
 use util::exit::Failure;
 
-use super::matching::Cues;
+use super::matching::{Cues, RoleFault, fault_of_role};
 use super::{Heading, Wording, data};
 
 #[derive(Debug, Default, Deserialize)]
@@ -113,6 +113,25 @@ impl BlackBoxIndex {
             both_roles: file.both_roles,
             broad: file.broad,
             cues,
+        })
+    }
+
+    /// Adds the rows that only one store has.
+    pub fn with_rows(mut self, rows: Vec<Row>) -> Self {
+        self.rows.extend(rows);
+        self.rows.sort_by_key(|row| row.topic);
+        self
+    }
+
+    /// The role of the store file that the fault of a question hits, that fault, and all rows of the role.
+    pub fn role_in(&self, query: &str) -> Option<(&str, RoleFault, Vec<&Row>)> {
+        // The name of a question may contain that of a role.
+        if Heading::of(&query.trim().to_lowercase()).is_some() {
+            return None;
+        }
+        self.rows.iter().find_map(|row| {
+            let role = row.situation.store_role.as_deref()?;
+            Some((role, fault_of_role(query, role, &self.cues)?, self.rows_of(&row.question)))
         })
     }
 

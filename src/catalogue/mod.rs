@@ -19,7 +19,8 @@ use std::sync::OnceLock;
 
 use data::{NotYetFile, NumberFile, TextFile};
 pub use matching::{
-    Affected, Heading, QueryResult, Share, StoreCatalogue, Understood, Wording, find, is_chinese, share_of,
+    Affected, Heading, QueryResult, RoleFault, Share, StoreCatalogue, Understood, Wording, find, is_chinese,
+    share_of,
 };
 use suite::{Bilingual, Language, SuiteFile, localized};
 use util::exit::Failure;

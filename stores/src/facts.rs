@@ -17,6 +17,7 @@ use crate::repair::RepairFacts;
 use crate::roles::RoleFacts;
 use crate::search::{HuntVariations, SearchProfile};
 use crate::storage::{FileKind, MissingFiles, Storage};
+use crate::version::Upgrade;
 
 /// The facts about a store. A suite that needs more than the store can do is refused before anything starts.
 #[derive(Clone, Debug, Default)]
@@ -88,6 +89,8 @@ pub struct StoreFacts {
     pub sizes: Vec<u16>,
     /// The roles of the nodes. Empty if the store declares nothing about their logs and actions.
     pub roles: Vec<RoleFacts>,
+    /// Whether the role that holds the data was named, or could be inferred.
+    pub states_data_role: bool,
     pub addressing: Addressing,
     /// Whether a node with an empty data directory has its own start command. After a crash during that
     /// start, it is unknown which command the restart needs.
@@ -109,9 +112,10 @@ pub struct StoreFacts {
     /// Whether the store has a [`crate::system::System::repair`].
     pub has_repair: bool,
     pub repair: RepairFacts,
+    pub upgrade: Upgrade,
 
     // Its files.
-    /// The files of the nodes that clients call.
+    /// The files of the nodes that hold the data.
     pub storage: Storage,
     /// Whether [`crate::system::System::edit`] knows how to change the files of a stopped node.
     pub has_editor: bool,

@@ -29,8 +29,10 @@ pub mod repair;
 pub mod roles;
 pub mod rules;
 pub mod search;
+pub mod stop;
 pub mod storage;
 pub mod system;
+pub mod version;
 pub mod view;
 
 use std::sync::Arc;

@@ -44,3 +44,32 @@ pub struct RepairFacts {
     /// Whether that node is then started with another command, which [`crate::system::Bootstrap::Announced`] selects.
     pub has_start: bool,
 }
+
+/// An event after which one node waits for its operator.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum NodeRepairCause {
+    Restart,
+    /// Another node has replaced it as the leader.
+    Deposed,
+}
+
+impl NodeRepairCause {
+    /// Each cause with its word in a store file.
+    pub const WORDS: [(&str, NodeRepairCause); 2] = [("restart", Self::Restart), ("deposed", Self::Deposed)];
+
+    /// The words after "after".
+    pub fn text(self) -> &'static str {
+        match self {
+            Self::Restart => "a restart",
+            Self::Deposed => "the loss of the leadership",
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NodeRepairFacts {
+    pub cause: NodeRepairCause,
+    /// Whether the node is stopped before the step, and started after it.
+    pub stops_node: bool,
+}

@@ -7,6 +7,7 @@ use crate::facts::StoreFacts;
 use crate::ids::NodeId;
 use crate::logs::LogRules;
 use crate::order::OrderKind;
+use crate::repair::NodeRepairFacts;
 use crate::storage::Storage;
 use crate::view::ViewField;
 
@@ -17,6 +18,10 @@ pub struct RoleFacts {
     pub nodes: u16,
     /// Whether the role is internal, so that clients do not call its nodes.
     pub is_backstage: bool,
+    /// Whether clients call the role, and it passes their calls on to the role that holds the data.
+    pub is_proxy: bool,
+    /// Whether the role holds the data, and clients reach it only through a proxy.
+    pub is_behind_proxy: bool,
     pub tells_leader: bool,
     /// Whether its nodes report which shard they belong to.
     pub has_shards: bool,
@@ -30,6 +35,9 @@ pub struct RoleFacts {
     /// `None` unless members can be removed and added.
     pub rejoin: Option<Rejoin>,
     pub storage: Storage,
+    /// Whether it has a `repair` of the whole cluster.
+    pub has_repair: bool,
+    pub node_repairs: Vec<NodeRepairFacts>,
 }
 
 /// The fields of a view that are evidence. The store file has stated their meaning.
@@ -49,6 +57,11 @@ pub struct FromCommands {
 }
 
 impl RoleFacts {
+    /// Whether its nodes are the replicas of the clients' data.
+    pub fn holds_data(&self) -> bool {
+        self.is_behind_proxy || !(self.is_backstage || self.is_proxy)
+    }
+
     /// Whether the checks of its status need views that wait for commands.
     pub fn needs_fresh_views(&self) -> bool {
         let FromCommands { role, term, commit } = self.from_commands;
@@ -83,6 +96,30 @@ impl StoreFacts {
     /// The nodes that clients call, in a cluster of this size.
     pub fn serving(&self, nodes: u16) -> Vec<NodeId> {
         (1..=nodes).map(NodeId).filter(|node| self.serves(*node)).collect()
+    }
+
+    pub fn holds_data(&self, node: NodeId) -> bool {
+        self.role_of(node).is_none_or(RoleFacts::holds_data)
+    }
+
+    /// The nodes that hold the clients' data, in a cluster of this size.
+    pub fn replicas(&self, nodes: u16) -> Vec<NodeId> {
+        (1..=nodes).map(NodeId).filter(|node| self.holds_data(*node)).collect()
+    }
+
+    pub fn is_proxy(&self, node: NodeId) -> bool {
+        self.role_of(node).is_some_and(|role| role.is_proxy)
+    }
+
+    pub fn has_proxy(&self) -> bool {
+        self.roles.iter().any(|role| role.is_proxy)
+    }
+
+    /// Whether the clients' role reports no leader and several others do, so that the store file has to say which holds the data.
+    pub fn is_data_role_unknown(&self) -> bool {
+        !self.reports_leader
+            && !self.states_data_role
+            && self.roles.iter().filter(|role| role.tells_leader).count() > 1
     }
 
     /// The smallest cluster in which each role has a node.

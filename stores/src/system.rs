@@ -14,6 +14,9 @@ use crate::client::Client;
 use crate::error::ControlError;
 use crate::node_directory::DataLocation;
 use crate::order::{Failpoint, Order};
+use crate::repair::NodeRepairCause;
+use crate::stop::Shutdown;
+use crate::version::Version;
 
 pub use crate::edit::FileEdit;
 pub use crate::facts::StoreFacts;
@@ -47,6 +50,8 @@ pub struct NodeSpec {
 pub struct StartOptions {
     /// Rules of this node alone. They come after those of the suite, and the last of a name counts.
     pub rules: Vec<(String, String)>,
+    /// The program that takes the place of the store's own.
+    pub program: Option<PathBuf>,
     /// Failpoints that are armed before the node serves anybody.
     pub failpoints: Vec<Failpoint>,
     /// Whether the node is told that this is its first start, so that an empty data directory is expected.
@@ -243,10 +248,9 @@ pub trait System: Send + Sync {
     /// for only where [`StoreFacts::has_start_options`] says so.
     fn command(&self, node: &NodeSpec) -> NodeCommand;
 
-    /// A command of this system as another build of the store runs it. By default another executable gets the same
-    /// arguments; a system that names its executable elsewhere in the command replaces it there.
-    fn with_program(&self, command: NodeCommand, program: &Path) -> NodeCommand {
-        NodeCommand { program: program.to_owned(), ..command }
+    /// Whether another version changes the start of this node. [`StartOptions`] then has its settings and its program.
+    fn takes_version(&self, _: NodeId, _: &Version) -> bool {
+        true
     }
 
     /// The command that edits the files of this stopped node and prints one line of proof ("removed 3 entries,
@@ -332,6 +336,27 @@ pub trait System: Send + Sync {
     /// Does what an operator has to do after all nodes were down, such as bootstrapping the cluster again. Returns the store's answer.
     fn repair<'a>(&'a self, node: &'a NodeSpec) -> BoxFuture<'a, Result<String, ControlError>> {
         Box::pin(async { Err(ControlError::Unsupported(format!("{} has no repair", node.id))) })
+    }
+
+    /// Does what an operator has to do for this node after such an event.
+    fn repair_node<'a>(
+        &'a self,
+        node: &'a NodeSpec,
+        _: NodeRepairCause,
+    ) -> BoxFuture<'a, Result<String, ControlError>> {
+        Box::pin(async { Err(ControlError::Unsupported(format!("{} has no repair", node.id))) })
+    }
+
+    /// How this node is stopped in order.
+    fn shutdown(&self, _: &NodeSpec) -> Shutdown {
+        Shutdown::default()
+    }
+
+    /// Asks a node to exit, if that is its [`System::shutdown`].
+    fn request_stop<'a>(&'a self, node: &'a NodeSpec) -> BoxFuture<'a, Result<String, ControlError>> {
+        Box::pin(async {
+            Err(ControlError::Unsupported(format!("{} has no request that stops it", node.id)))
+        })
     }
 
     /// How recent the data of a node is. The repair goes to the node with the highest number.

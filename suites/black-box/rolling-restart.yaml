@@ -1,4 +1,4 @@
-# Stops nodes with SIGTERM and starts them again. In a rolling restart, the next node follows once this one is ready and a write has been
+# Stops nodes gracefully and starts them again. A rolling restart takes the nodes of all roles, and the next one follows once a write has been
 # acknowledged. After a stop of all nodes, the followers come back first, so they must have kept all that they acknowledged.
 version: 1
 name: rolling-restart
@@ -9,26 +9,20 @@ scenario:
 matrix:
   - cell: sigterm
     situation:
-      en: The nodes are stopped with SIGTERM and restarted, one after another
-      zh: 各节点依次被 SIGTERM 停止并重启
+      en: The nodes are stopped gracefully and restarted, one after another
+      zh: 各节点依次正常停止并重启
       hits: all
     steps:
-      - for-each: { N: "peers(L), L" }
+      - for-each: { N: "others(L) - peers(L), peers(L), L" }
         do:
-          - fault: { stop: { target: N, grace: 30s, limit: none } }
-            label: fault
-          - heal: fault
-          - wait: ready(N) or exited(N)
-            else: []
-          - wait: write
-            else: []
-          - wait: 1 failover
+          - call: restart-gracefully
+            with: { node: N }
       - wait: 100ms
         label: healed
   - cell: followers-first
     situation:
-      en: All nodes get SIGTERM at once, and the followers come back first
-      zh: 所有节点同时收到 SIGTERM，follower 先恢复
+      en: All nodes are stopped gracefully at once, and the followers come back first
+      zh: 所有节点同时正常停止，follower 先恢复
       hits: all
       majority: lost
       brief: true

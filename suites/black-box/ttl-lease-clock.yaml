@@ -14,9 +14,9 @@ procedures:
     steps:
       - wait: 1ms
         label: fault
-      - if: others(ahead) != {}
+      - if: others(ahead) - proxies() != {}
         then:
-          - cut: ahead <-> others(ahead)
+          - cut: ahead <-> others(ahead) - proxies()
       - begin: { grant-lease: { at: L, key: at-risk, value: 2, ttl: 20s, client: writer }, as: alone }
       - wait: 300ms
         label: lagging

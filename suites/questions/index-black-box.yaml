@@ -10,7 +10,7 @@ families:
   - [disk-full-leader]
 
 # A role in a question must be the one that the rows hit. These scenarios involve both roles, so a question may name either.
-both-roles: [leader-transfer, partial-three-node-chain, omni-quorum-loss, config-change-in-partition, rolling-restart]
+both-roles: [leader-transfer, partial-three-node-chain, omni-quorum-loss, config-change-in-partition, rolling-restart, rolling-upgrade]
 
 # Questions that name no fault, and the rows that decide them. index-cues.yaml has their words. `when` goes into the closing sentence.
 broad:
@@ -63,6 +63,7 @@ same:
   leader-loses-majority: [minority-leader-writes]
   partition-matrix: [minority-leader-writes]
   real-etcd: [read-lagging-follower]
+  rolling-upgrade-mixed-rules: [rolling-upgrade]
   single-node-isolated: [rejoin-term-inflation]
   t-split-brain: [minority-leader-writes]
   ttl-lease-clock: [ttl-lease-clock]
@@ -172,7 +173,6 @@ related:
   real-raft-stores: [power-loss-whole-rack]
   real-redis: [minority-leader-writes]
   real-zookeeper: [read-lagging-follower]
-  rolling-upgrade-mixed-rules: [rolling-restart]
   shard-migration: []
   shrink-5-to-3-with-2-down: [replace-node-order]
   single-leader-bottleneck: []

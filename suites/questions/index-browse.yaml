@@ -83,7 +83,7 @@ troubles:
       - name: data
         questions: [membership-direct-vs-joint, single-server-change-bug, overlapping-config-changes,
           joint-crash-middle, config-effective-when, snapshot-during-config-change, removed-node-still-acks,
-          cloned-node-same-id, double-bootstrap, two-clusters-one-id, ip-reuse, new-address, rolling-upgrade-mixed-rules]
+          cloned-node-same-id, double-bootstrap, two-clusters-one-id, ip-reuse, new-address, rolling-upgrade, rolling-upgrade-mixed-rules]
       - name: service
         questions: [add-empty-server, learner-promote-behind, remove-leader-step-down, removed-server-disrupts,
           zombie-member-rejoins, prevote-mixed-upgrade, leader-priority, rolling-restart]

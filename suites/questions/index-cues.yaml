@@ -91,6 +91,7 @@ words:
   transmission: install, receive, transfer, send, download, 安装, 接收, 传输, 发送
   truncated: truncate, tail, cut short, last few, last entries, last records, 截断, 尾部, 末尾, 最后几条
   ttl: ttl, expire, expiry, expiration, 过期时间, 提前过期
+  upgrade: upgrade, downgrade, new version, old version, older version, previous version, next version, new release, old release, previous release, mixed versions, version skew, new build, new binary, 升级, 降级, 新版本, 旧版本, 老版本, 回退版本, 版本回退, !kernel upgrade, !os upgrade, !内核升级, !系统升级
   value: value, payload, write, key, object, blob, request, 值, 写, 请求
   versions: version, mixed, old and new, different, differ, incompatible, semantics, logic, rule, format, old node, new code, new command, behaviour, behavior, 版本, 新旧, 不同, 不一样, 不兼容, 逻辑, 规则, 格式, 新命令
   vote: vote, votedfor, voted for, 投票, 选票
@@ -139,6 +140,7 @@ broad:
 # A scenario, and the meanings that a question must all have, or with `no` must not have.
 # The first line that fits wins, so specific ones come first.
 cues:
+  - [rolling-upgrade, upgrade, no pre-vote]
   - [isolation-in-failover, isolation, failover]
   - [isolation-in-failover, isolation, leader-hit]
   - [isolation-in-failover, isolation, election]

@@ -1,6 +1,6 @@
 # The store with all the keys that the portable scenarios need. Its failover time is stated, so that no run has to measure it.
 name: twin
-settings: { habits: { default: failover }, bugs: { default: none } }
+settings: { habits: { default: failover }, bugs: { default: none }, version: [new, old] }
 members: "{name}"
 start: /usr/bin/python3 -B -S node.py
 environment:
@@ -11,6 +11,7 @@ environment:
   DATA: "{data}"
   HABITS: "{habits}"
   BUGS: "{bugs}"
+  VERSION: "{version}"
 ready: { get: /leader }
 leader: { get: /leader, has: "true" }
 startup: 60s

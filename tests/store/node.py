@@ -19,7 +19,7 @@ import startup
 from machine import OK, READS
 from replica import UNANSWERED_KEYS
 from server import NO_ROUTE, Request, Server
-from traits import has, opportunities, strikes
+from traits import IS_OLD_VERSION, has, opportunities, strikes
 from wire import PORT, Link
 
 ADDRESS, DATA = os.environ["ADDRESS"], os.environ["DATA"]
@@ -71,9 +71,15 @@ def is_stranded(key: str) -> bool:
     return is_in_shard and RAFT.is_restarted and any(map(is_down, RAFT.members))
 
 
+def is_retired() -> bool:
+    return has("retires") and RAFT.needs_rejoin and RAFT.leader not in (None, ADDRESS)
+
+
 def call(function, key, value):
     """The status and the answer of a client's call."""
     if has("shard-needs-all") and is_stranded(key):
+        return BUSY
+    if is_retired():
         return BUSY
     if has("sulks") and os.path.exists(f"{DATA}/sulking"):
         return BUSY
@@ -144,6 +150,8 @@ def read_after_barrier(key):
 
 
 def ask_leader(function, key, value):
+    if function == "write" and has("new-entries") and not IS_OLD_VERSION:
+        function = "new-write"
     with RAFT.changed:
         leader = RAFT.leader
         if leader in (ADDRESS, None):
@@ -197,7 +205,7 @@ def describe(kind):
         time.sleep(1.5)
     with RAFT.changed:
         if kind == "ready":
-            return (OK, None) if RAFT.disk.log else BUSY
+            return (OK, None) if RAFT.disk.log and not is_retired() else BUSY
         if kind == "leader":
             return OK, reports.leads(RAFT.role)
         if kind == "role":
@@ -248,6 +256,8 @@ def break_down():
 
 
 def on_resume():
+    if has("retires-after-pause"):
+        RAFT.needs_rejoin = True
     if has("sulks"):
         open(f"{DATA}/sulking", "w").close()
     if has("watchdog"):
@@ -274,6 +284,9 @@ def post(function: str, key: str, value: object) -> tuple[int, object]:
         return take_over()
     if function == "campaign":
         return campaign()
+    if function == "rejoin":
+        RAFT.needs_rejoin = RAFT.role == "leader"
+        return OK, None
     if function == "mark":
         open(f"{DATA}/{key}", "w").close()
         return OK, None

@@ -52,6 +52,7 @@ class Raft:
         self.quiet_until = self.closed_until = 0
         self.votes, self.next, self.matched, self.confirmed = set(), {}, {}, {}
         self.replica, self.commit, self.answers = Replica(), 0, {}
+        self.needs_rejoin = False
         self.known_peers, self.clock_offset = set(), 0
 
     # The log and the members
@@ -122,7 +123,7 @@ class Raft:
     def count_vote(self, voter):
         self.votes.add(voter)
         if self.role == "candidate" and len(self.votes.intersection(self.members)) >= self.quorum():
-            self.role, self.leader = "leader", self.address
+            self.role, self.leader, self.needs_rejoin = "leader", self.address, True
             self.next, self.matched, self.confirmed = dict.fromkeys(self.members, len(self.disk.log)), {}, {}
             last_time = next((call[3] for _, call in reversed(self.disk.log) if call), time.time())
             self.clock_offset = last_time - time.monotonic()

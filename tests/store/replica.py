@@ -3,8 +3,8 @@
 import time
 import zlib
 
-from machine import MISSING, READS, Machine
-from traits import has, strikes
+from machine import MISSING, OK, READS, Machine
+from traits import IS_OLD_VERSION, has, strikes
 
 FIRST_KEYS = {f"audit-{number}" for number in range(12)}
 UNANSWERED_KEYS = {"audit-3", "audit-13", "audit-23"}
@@ -18,6 +18,8 @@ class Replica:
 
     def apply(self, call, is_leader):
         """The status and the answer of a call of the log."""
+        if call[0] == "new-write":
+            return (OK, None) if IS_OLD_VERSION else self.apply(["write", *call[1:]], is_leader)
         function, key = call[:2]
         if has("witness"):
             return MISSING, None

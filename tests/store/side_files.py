@@ -6,7 +6,7 @@ import threading
 import time
 
 import journal
-from traits import has, strikes
+from traits import IS_OLD_VERSION, has, strikes
 
 DATA = os.environ["DATA"]
 LOCK = threading.Lock()
@@ -53,8 +53,18 @@ def recover() -> None:
         refuse_if_empty("identity")
         refuse_if_empty("epoch")
         replace("epoch" if read("identity") else "identity", "1")
+    if has("migrates-in-place"):
+        migrate()
     if has("unsynced-version"):
         load_version()
+
+
+def migrate() -> None:
+    refuse_if_empty("layout")
+    layout = "old" if IS_OLD_VERSION else "new"
+    if read("layout") != layout:
+        with open(path_of("layout"), "w") as file:
+            file.write(layout)
 
 
 def load_version() -> int:

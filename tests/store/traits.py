@@ -55,6 +55,7 @@ HABITS = {
     "redirects": "A follower answers calls with 307, and does not pass them on.",
     "removes-dead": "The leader removes a member that has answered before, and that it now fails to reach.",
     "renamed-files": "The names of the files beside the log end with `.dat`.",
+    "retires": "A leader that has been replaced serves no client and is not ready, until it has got POST /rejoin/now.",
     "second-disk": "The node keeps its vote and the position of its log outside its data too. So it knows what it has lost.",
     "shares-log": "A voter hands its entries to a candidate that lacks them. So a campaign succeeds at any node.",
     "short-pages": "A poll or a watch returns at most two entries.",
@@ -89,10 +90,12 @@ BUGS = {
     "hangs-at-restart": "A restarted node never listens.",
     "hangs-in-rewrite": "A thread hangs after it has opened a file beside the log, and before it writes to that file.",
     "in-place": "The files beside the log are written under their final names, so a crash can leave them empty.",
+    "migrates-in-place": "The new version empties the file `layout` before it writes it again, and does not start if that is empty.",
     "never-restarts": "A restarted node exits with the variable MESSAGE.",
     "never-starts": "The node exits with the variable MESSAGE at each start.",
     "panics-in-audit": "The node prints a forbidden line without a line feed when the audit reads a key.",
     "reads-once": "A restarted node refuses all reads.",
+    "retires-after-pause": "The node also waits for POST /rejoin/now after a pause, although it has never led.",
     "starts-empty": "A node that cannot read its files starts without its data.",
     "unsynced-version": "The node does not sync the contents of the file `version`, and raises an exception if they are lost.",
     # The answers to clients, in machine.py.
@@ -120,6 +123,7 @@ BUGS = {
     "drifts": "A follower skips an update for good.",
     "keeps-deleted": "A follower skips a delete.",
     "loses-first-keys": "A follower skips all writes to the first twelve keys of the audit.",
+    "new-entries": "The new version logs a write as a new kind of entry, which the old version skips.",
     "skips-unanswered": "A follower skips the writes of the habit `unanswered-writes`.",
     # Elections, quorums and members, in raft.py.
     "blind-heartbeats": "A thread of its own sends heartbeats, even if the leader is stuck.",
@@ -205,6 +209,7 @@ BUGS = {
 }
 
 NAME = os.environ["NODE"]
+IS_OLD_VERSION = os.environ.get("VERSION") == "old"
 FORM = re.compile(r"(?P<name>[a-z-]+)(@(?P<node>n\d+))?(:(?P<only>\d+)|/(?P<every>\d+))?")
 
 

@@ -91,8 +91,13 @@ impl ClusterControl for Cluster {
         self.node(node).map_or_else(|_| OWN.to_owned(), |node| node.identity().program.clone())
     }
 
-    fn programs(&self) -> Vec<String> {
-        self.programs.names()
+    fn programs(&self, node: NodeId) -> Vec<String> {
+        let others = self.node(node).into_iter().flat_map(|node| node.versions.keys().cloned());
+        std::iter::once(OWN.to_owned()).chain(others).collect()
+    }
+
+    fn stop_method(&self, node: NodeId) -> String {
+        super::stopping::name_of(self.spec(node).map(|spec| self.system.shutdown(&spec)).unwrap_or_default())
     }
 
     fn look(&self, node: NodeId, timeout: Duration) -> BoxFuture<'_, Option<View>> {
@@ -269,6 +274,9 @@ impl Cluster {
     async fn signal_and_settle(&self, id: NodeId, signal: NodeSignal) -> Result<(), ControlError> {
         let down = || ControlError::WrongState(format!("{id} is down"));
         let process = self.node(id)?.running().ok_or_else(down)?;
+        if signal == NodeSignal::Terminate {
+            return self.ask_to_stop(self.node(id)?, &process).await?.then_some(()).ok_or_else(down);
+        }
         match process.signal(signal) {
             Ok(true) => {}
             Ok(false) => return Err(down()),

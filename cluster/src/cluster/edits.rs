@@ -97,8 +97,6 @@ impl Cluster {
     /// Runs the store's own program for edits, and returns its proof.
     async fn run_editor(&self, node: &NodeHost, command: NodeCommand) -> Result<String, ControlError> {
         let id = node.host();
-        let runs = node.identity().program.clone();
-        let command = self.programs.run(&runs, self.system.as_ref(), command)?;
         let failed = |what: String| ControlError::Failed(format!("editing the files of {id}: {what}"));
         let mut program = Command::new(&command.program);
         program.args(&command.args).envs(command.env).stdin(Stdio::null()).process_group(0);

@@ -21,11 +21,13 @@ mod lines;
 mod log_files;
 mod log_keeper;
 mod node;
+mod node_repairs;
 mod pace;
 mod reach;
 mod ready;
 mod stalls;
 mod starting;
+mod stopping;
 mod uncovered;
 
 use std::net::{IpAddr, SocketAddr};
@@ -74,6 +76,7 @@ pub use layers::LayerChange;
 pub use lines::{Life, PrintedLine};
 use log_keeper::LogKeeper;
 use node::NodeHost;
+pub use node_repairs::NodeRepair;
 pub use pace::Pace;
 pub use reach::{FilledDisk, UnreachedData};
 pub use ready::StartWatcher;
@@ -242,6 +245,10 @@ pub struct Cluster {
     hosts: Hosts,
     members: Vec<(NodeId, IpAddr)>,
     programs: Programs,
+    node_repairs: parking_lot::Mutex<Vec<NodeRepair>>,
+    /// The leaders of each role and shard, if a former leader needs an operator's step.
+    successions:
+        parking_lot::Mutex<std::collections::BTreeMap<node_repairs::Group, node_repairs::Succession>>,
     exits: Reporter,
     exits_of_new_members: parking_lot::Mutex<Vec<NewMemberExits>>,
     /// `None` if crash points are not watched.
@@ -366,6 +373,12 @@ impl Cluster {
             }
             self.spawn(node, &StartAs::default())?;
         }
+        let has_step = |node: &NodeId| {
+            self.system.facts().role_of(*node).is_some_and(|role| !role.node_repairs.is_empty())
+        };
+        for node in self.nodes.iter().map(NodeHost::host).filter(has_step) {
+            spawn::task(node_repairs::attend(self.this.clone(), node, usize::from(files.is_none())));
+        }
         let usable = self.become_usable(deadline, timeout, files.is_none(), watcher).await;
         self.is_launched.store(true, Ordering::SeqCst);
         self.initial().iter().for_each(NodeHost::note_serving);
@@ -414,6 +427,8 @@ impl Cluster {
             hosts,
             members,
             programs: options.programs.clone(),
+            node_repairs: Default::default(),
+            successions: Default::default(),
             exits,
             points: Default::default(),
             watches_files: false,
@@ -442,6 +457,12 @@ impl Cluster {
 
     pub fn system(&self) -> &Arc<dyn System> {
         &self.system
+    }
+
+    /// The versions that each node has run, in order. A node that can run only the store's own version is left out.
+    pub fn versions_run(&self) -> Vec<(NodeId, Vec<String>)> {
+        let with_choice = self.nodes.iter().filter(|node| !node.versions.is_empty() && node.starts() > 0);
+        with_choice.map(|node| (node.host(), node.versions_run.lock().clone())).collect()
     }
 
     /// A client that turns to `home` first. It knows the spare hosts too: one of them may become the leader.
@@ -563,7 +584,7 @@ impl Cluster {
         self.network.transmissions()
     }
 
-    /// Stops all nodes: SIGTERM, and SIGKILL for those that still exist after `grace`. None of it is reported.
+    /// Stops all nodes in order, and kills those that still exist after `grace`. None of it is reported.
     pub async fn stop_all(&self, grace: Duration) {
         self.exits.stopping.store(true, Ordering::SeqCst);
         self.disarm_all();
@@ -580,12 +601,8 @@ impl Cluster {
             // A throttled node would be late. What cannot be lifted ends with its process.
             let _ = node.limited.lift();
         }
-        for process in &running {
-            // A stopped process would sleep through its SIGTERM. One that is gone already needs no signal.
-            let _ = process.signal(NodeSignal::Terminate);
-            let _ = process.signal(NodeSignal::Resume);
-        }
         let deadline = Instant::now() + grace;
+        self.ask_all_to_stop(grace).await;
         for process in &running {
             if !process.ends_within(deadline.saturating_duration_since(Instant::now()), Duration::ZERO).await
             {

@@ -2,6 +2,7 @@
 //!
 //! Invariant: at most one process at a time; its directory is changed only under `changing`.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::io;
 use std::net::IpAddr;
@@ -31,6 +32,7 @@ use crate::stalls::NodeStalls;
 use crate::start::{StartAs, Twin, TwinData};
 use crate::written::{DataPaths, WrittenFiles};
 use stores::system::{JoinMode, NodeId, NodeSpec, StartOptions};
+use stores::version::Version;
 
 use super::deaths::Deaths;
 use super::disk_blame::DiskBlame;
@@ -70,6 +72,10 @@ pub(super) struct NodeHost {
     pub(super) limited: HostLimits,
     process: Mutex<Option<Arc<NodeProcess>>>,
     identity: Mutex<StartIdentity>,
+    /// The other versions that change the start of this node, by name.
+    pub(super) versions: BTreeMap<String, Version>,
+    /// The names of the versions that it has run, without consecutive repetitions.
+    pub(super) versions_run: Mutex<Vec<String>>,
     /// How much it had printed before each of its starts.
     printed_before: Mutex<Vec<[u64; 2]>>,
     /// The latest life whose end was reported.
@@ -157,7 +163,10 @@ impl NodeHost {
         let output = NodeOutput::new(&home.stdout, &home.stderr);
         let rules = options.rules.iter().filter(|(node, _)| *node == id);
         let rules = rules.flat_map(|(_, rules)| rules.iter().cloned()).collect();
-        let program = options.programs.first.get(&id).cloned().unwrap_or_else(|| OWN.to_owned());
+        let mut versions = options.programs.others.clone();
+        versions.retain(|_, version| options.system.takes_version(id, version));
+        let first = options.programs.first.get(&id).filter(|name| versions.contains_key(*name));
+        let program = first.cloned().unwrap_or_else(|| OWN.to_owned());
         let identity = Mutex::new(StartIdentity { rules, program, ..StartIdentity::default() });
         Ok(Self {
             spec,
@@ -182,6 +191,8 @@ impl NodeHost {
             limited: HostLimits::default(),
             process: Mutex::default(),
             identity,
+            versions,
+            versions_run: Mutex::default(),
             printed_before: Mutex::default(),
             ended_life: AtomicUsize::new(0),
             changing: tokio::sync::Mutex::default(),
@@ -201,7 +212,9 @@ impl NodeHost {
     pub(super) fn spec(&self, nodes: &[NodeHost]) -> NodeSpec {
         let identity = self.identity().clone();
         let mut spec = self.spec.clone();
-        spec.start.rules = identity.rules;
+        let version = self.versions.get(&identity.program).cloned().unwrap_or_default();
+        spec.start.rules = version.settings.into_iter().chain(identity.rules).collect();
+        spec.start.program = version.path;
         spec.start.cluster = identity.cluster;
         if let Some(twin) = identity.twin {
             spec.id = twin.of;
@@ -290,9 +303,17 @@ impl NodeHost {
 
     /// Begins a life of its process, and returns the number of that life.
     pub(super) fn note_start(&self) -> usize {
+        let mut versions = self.versions_run.lock();
+        versions.push(self.identity().program.clone());
+        versions.dedup();
         let mut starts = self.printed_before.lock();
         starts.push(self.printed());
         starts.len() - 1
+    }
+
+    /// How often its process has been started.
+    pub(super) fn starts(&self) -> usize {
+        self.printed_before.lock().len()
     }
 
     /// The files with the node's standard output and standard error, each with the range of bytes that one

@@ -15,6 +15,7 @@ use crate::disk::{Disk, FaultyStorage};
 use crate::points::{CrashPointRegistry, LifeWatch};
 use crate::process::{Interposers, NodeProcess};
 use crate::process_state::ProcessState;
+use crate::programs::OWN;
 use crate::running_clock::{self, RunningInstant};
 use crate::spawn;
 use crate::start::{StartAs, StartOutcome};
@@ -40,12 +41,7 @@ impl Cluster {
         // The node is told the address that its host has now. The harness goes on using the first one.
         let own_spec = NodeSpec { address: self.hosts.address(host).into(), ..spec.clone() };
         self.lay_out(node, &own_spec)?;
-        let program = node.identity().program.clone();
-        let command = self.programs.run(&program, self.system.as_ref(), self.system.command(&own_spec));
-        let command = command.map_err(|error| {
-            let error = std::io::Error::new(std::io::ErrorKind::NotFound, error.to_string());
-            StartError::Spawn(host, program, error)
-        })?;
+        let command = self.system.command(&own_spec);
         let failed = |error| StartError::Spawn(host, command.program.display().to_string(), error);
         let netns = self.hosts.node(host).ok_or_else(|| failed(std::io::ErrorKind::NotFound.into()))?;
         // A twin may use the data of another host.
@@ -171,7 +167,11 @@ impl Cluster {
         let printed = {
             let _changing = node.changing.lock().await;
             self.check_start(node, &how)?;
-            let identity = node.identity().started(&how);
+            let mut identity = node.identity().started(&how);
+            // A version that does not concern this node leaves it as it is.
+            if !node.versions.contains_key(&identity.program) {
+                OWN.clone_into(&mut identity.program);
+            }
             let before = std::mem::replace(&mut *node.identity(), identity);
             let printed = node.printed();
             if let Err(error) = self.start_down(node, &how).await {
@@ -213,13 +213,14 @@ impl Cluster {
     fn check_start(&self, node: &NodeHost, how: &StartAs) -> Result<(), ControlError> {
         let start = StartOptions {
             rules: how.rules.clone().unwrap_or_default(),
+            program: None,
             failpoints: how.failpoints.clone(),
             bootstrap: how.bootstrap,
             entry: JoinMode::Initial,
             cluster: how.cluster.clone(),
         };
-        if let Some(program) = how.program.as_ref().filter(|program| !self.programs.names().contains(program))
-        {
+        let is_known = |name: &String| name == OWN || self.programs.others.contains_key(name);
+        if let Some(program) = how.program.as_ref().filter(|name| !is_known(name)) {
             return Err(ControlError::Unsupported(format!("there is no program `{program}`")));
         }
         let plain = start.is_plain() && how.members.is_none();
@@ -250,7 +251,7 @@ impl Cluster {
         self.exits.started.load(Ordering::SeqCst).saturating_sub(self.nodes.iter().filter(lives).count())
     }
 
-    async fn start_down(&self, node: &NodeHost, how: &StartAs) -> Result<(), ControlError> {
+    pub(super) async fn start_down(&self, node: &NodeHost, how: &StartAs) -> Result<(), ControlError> {
         if self.exits.stopping.load(Ordering::SeqCst) {
             return Err(ControlError::WrongState(format!("the run is over, {} is not started", node.host())));
         }

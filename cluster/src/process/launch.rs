@@ -80,7 +80,7 @@ pub(super) fn prepare(
         // The harness takes some signals with sigwait and has them blocked; a blocked signal stays blocked across exec,
         // and a node would sleep through every SIGTERM.
         nothing_blocked.thread_set_mask()?;
-        // SAFETY: all five are async-signal-safe system calls; `host` stays open in the parent until the child has
+        // SAFETY: all of these are async-signal-safe system calls; `host` stays open in the parent until the child has
         // started its program.
         unsafe {
             if libc::setsid() < 0 || libc::setns(host, libc::CLONE_NEWNET) != 0 {
@@ -88,6 +88,10 @@ pub(super) fn prepare(
             }
             // The harness ignores these; an ignored signal stays ignored across exec.
             libc::signal(libc::SIGTTOU, libc::SIG_DFL);
+            // A shell ignores these for a command in the background, and so does `nohup`. Each may be the stop signal.
+            for signal in [libc::SIGINT, libc::SIGQUIT, libc::SIGHUP] {
+                libc::signal(signal, libc::SIG_DFL);
+            }
             libc::signal(libc::SIGTTIN, libc::SIG_DFL);
             // A node that aborts would call the host's handler of core dumps, which runs outside the sandbox. At exactly 1 the
             // kernel makes no dump of whatever kind. Where the hard limit is 0 this fails, and only dumps to files are off.

@@ -16,6 +16,8 @@ use std::os::unix::fs::MetadataExt;
 use std::sync::LazyLock;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use stores::stop::{Recipients, StopSignal};
+
 use crate::hosts::Netns;
 use crate::procfs::{self, Stat};
 
@@ -94,11 +96,15 @@ impl Members {
         self.all().into_iter().filter_map(procfs::process).filter(Stat::lives).collect()
     }
 
-    /// Sends SIGTERM, once to each: a second one tells many programs to give up their orderly shutdown.
-    pub(super) fn terminate(&self) -> io::Result<()> {
+    /// Sends a stop signal, once to each recipient: a second one tells many programs to give up their orderly shutdown.
+    pub(super) fn terminate(&self, StopSignal { number, to }: StopSignal) -> io::Result<()> {
+        if to == Recipients::Main {
+            send(self.leader, number);
+            return Ok(());
+        }
         let others = self.outside_of_group();
-        self.signal_group(libc::SIGTERM)?;
-        others.into_iter().for_each(|id| send(id, libc::SIGTERM));
+        self.signal_group(number)?;
+        others.into_iter().for_each(|id| send(id, number));
         Ok(())
     }
 

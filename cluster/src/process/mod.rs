@@ -41,6 +41,7 @@ use children::{has_ended, open_pidfd, reap};
 pub use launch::ProcessHome;
 use launch::{PreExecHooks, prepare};
 use members::{Mark, Members};
+use stores::stop::{Recipients, StopSignal};
 use stores::system::NodeCommand;
 use victims::Victims;
 
@@ -373,19 +374,14 @@ impl NodeProcess {
         if self.is_over(&inner) {
             return Ok(false);
         }
-        if matches!(signal, NodeSignal::Kill | NodeSignal::Terminate) {
-            inner.ending_since.get_or_insert_with(Instant::now);
-        }
         match signal {
             NodeSignal::Kill => {
+                inner.ending_since.get_or_insert_with(Instant::now);
                 inner.was_killed_after_sigterm |= inner.asked == Some(NodeSignal::Terminate);
                 (inner.asked, inner.grace_until) = (Some(signal), None);
                 self.members.kill()?;
             }
-            NodeSignal::Terminate => {
-                (inner.asked, inner.grace_until) = (Some(signal), Some(RunningInstant::now() + GRACE));
-                self.members.terminate()?;
-            }
+            NodeSignal::Terminate => self.begin_stop(&mut inner, Some(StopSignal::default()))?,
             NodeSignal::Pause => {
                 inner.paused = true;
                 self.members.stop()?;
@@ -396,6 +392,29 @@ impl NodeProcess {
             }
         }
         Ok(true)
+    }
+
+    /// Notes that the node is to exit, and sends it this signal, if any. False if the node has exited.
+    pub(crate) fn stop(&self, signal: Option<StopSignal>) -> io::Result<bool> {
+        let mut inner = self.lock();
+        if self.is_over(&inner) { Ok(false) } else { self.begin_stop(&mut inner, signal).map(|()| true) }
+    }
+
+    /// Only processes that have got the signal themselves may outlive the leader.
+    fn begin_stop(&self, inner: &mut Inner, signal: Option<StopSignal>) -> io::Result<()> {
+        inner.ending_since.get_or_insert_with(Instant::now);
+        inner.asked = Some(NodeSignal::Terminate);
+        inner.grace_until =
+            signal.filter(|signal| signal.to == Recipients::All).map(|_| RunningInstant::now() + GRACE);
+        signal.map_or(Ok(()), |signal| self.members.terminate(signal))
+    }
+
+    /// Takes back a stop whose request has failed, so that it excuses no later crash.
+    pub(crate) fn withdraw_stop(&self) {
+        let mut inner = self.lock();
+        if !self.is_over(&inner) && inner.asked == Some(NodeSignal::Terminate) {
+            (inner.asked, inner.ending_since) = (None, None);
+        }
     }
 
     /// Waits until all of the node is gone; false if its leader still runs after `limit`. After SIGTERM, this is also the time

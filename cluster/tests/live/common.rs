@@ -107,7 +107,7 @@ impl System for Script {
     fn command(&self, node: &NodeSpec) -> NodeCommand {
         let args = ["-c".into(), self.0.into(), "sh".into(), node.data_dir.clone().into_os_string()];
         NodeCommand {
-            program: "/bin/sh".into(),
+            program: node.start.program.clone().unwrap_or("/bin/sh".into()),
             args: args.into(),
             env: vec![("NODE".into(), node.id.to_string().into())],
         }
@@ -116,7 +116,8 @@ impl System for Script {
     fn edit(&self, node: &NodeSpec, edit: &FileEdit) -> Option<NodeCommand> {
         let FileEdit::TruncateLog { entries } = edit else { return None };
         let script = format!("test -e {0}/ready && echo removed {entries}", node.data_dir.display());
-        Some(NodeCommand { program: "/bin/sh".into(), args: vec!["-c".into(), script.into()], env: vec![] })
+        let program = node.start.program.clone().unwrap_or("/bin/sh".into());
+        Some(NodeCommand { program, args: vec!["-c".into(), script.into()], env: vec![] })
     }
 
     fn connect(&self, _: &[(NodeId, std::net::IpAddr)], _: NodeId, _: Duration) -> Arc<dyn Client> {

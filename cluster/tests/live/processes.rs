@@ -18,6 +18,7 @@ use cluster::start::{StartAs, StartOutcome};
 use nix::sys::signal::{SigSet, Signal, kill, killpg};
 use nix::unistd::Pid;
 use stores::system::{FileEdit, NodeId};
+use stores::version::Version;
 use tokio::signal::unix::{SignalKind, signal};
 
 use crate::common::{Sleeper, TIMEOUT, block_on, eventually, scripts, start, until};
@@ -94,6 +95,7 @@ fn two_programs(directory: &Path) {
     let other = directory.join("other");
     fs::write(&other, "#!/bin/sh\necho this is the other one\nexec /bin/sh \"$@\"\n").unwrap();
     fs::set_permissions(&other, fs::Permissions::from_mode(0o755)).unwrap();
+    let other = Version { path: Some(other), ..Version::default() };
     let programs =
         Programs { others: [("other".to_owned(), other)].into(), first: [(N1, "other".to_owned())].into() };
     block_on(async {

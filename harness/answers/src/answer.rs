@@ -310,10 +310,19 @@ pub struct NodeReport {
 pub enum Stall {
     /// No majority was left, so a consistent store had to stop.
     WithoutMajority,
+    /// The clients had no proxy left, so nothing could reach the store.
+    WithoutProxy,
     /// A healthy majority could have gone on.
     DespiteMajority,
     /// The outage went on for longer than the limit after the fault had ended.
     SlowRecovery,
+}
+
+impl Stall {
+    /// Whether the fault left the store no way to serve.
+    pub fn is_inevitable(self) -> bool {
+        matches!(self, Stall::WithoutMajority | Stall::WithoutProxy)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -397,7 +406,7 @@ impl Answer {
         }
         match self.verdict {
             AnswerVerdict::Safe => Exit::AsExpected,
-            AnswerVerdict::Stalls if self.stall == Some(Stall::WithoutMajority) => Exit::AsExpected,
+            AnswerVerdict::Stalls if self.stall.is_some_and(Stall::is_inevitable) => Exit::AsExpected,
             AnswerVerdict::Stalls | AnswerVerdict::NeedsOperator => Exit::Thresholds,
             AnswerVerdict::Unsafe | AnswerVerdict::UnsafeWithoutFault => Exit::Differs,
             AnswerVerdict::NotTested => self.not_tested.as_ref().map_or(Exit::Inconclusive, NotTested::exit),

@@ -172,6 +172,7 @@ impl Answer {
                 localized!(language, "节点需要重启", "node needs a restart")
             }
             Recovery::AfterRepair => localized!(language, "集群需要修复", "cluster needs a repair"),
+            Recovery::AfterNodeRepair => localized!(language, "节点需要人工步骤", "node needs its operator"),
             Recovery::AfterRestart => localized!(language, "节点退出", "node exits"),
             Recovery::ByItself | Recovery::NodeStaysDown => {
                 let slowest_ms = numbers.slow_nodes.iter().map(|node| node.after_ms).max();

@@ -108,6 +108,9 @@ impl Examiner {
             Ok(fitted) => fitted,
             Err(reason) => return Ok(Answer::untested(row, reason)),
         };
+        if row.situation.versions.is_some() {
+            self.bench.runner.probe(&fitted.suite, &self.bench.store.name)?;
+        }
         let control = if row.situation.is_without_fault {
             Ok(Control::default())
         } else {
@@ -200,6 +203,11 @@ impl Examiner {
         }
         if answer.verdict != AnswerVerdict::NotTested {
             answer.notes.extend(limits(fitted));
+            let record = judgement.recorded.record.as_ref();
+            let versions = record.and_then(|record| judge::versions_of_nodes(&judgement.plan, record));
+            answer
+                .notes
+                .extend(versions.map(|Bilingual { en, zh }| Bilingual { en: en + ".", zh: zh + "。" }));
         }
         Ok(answer)
     }

@@ -59,11 +59,13 @@ fn by_kind(mut spans: Vec<&FaultSpan>) -> Vec<(Nanos, String)> {
             let then = if pair[1].start.saturating_sub(pair[0].start) > AT_ONCE_NS { "then " } else { "" };
             targets.push(format!("{then}{}", pair[1].bare_target));
         }
-        let more = match targets.len().saturating_sub(TARGETS_MAX) {
+        // A crash point has a long name.
+        let most = if first.crash_point().is_some() { 1 } else { TARGETS_MAX };
+        let more = match targets.len().saturating_sub(most) {
             0 => String::new(),
             more => format!(", and {more} more"),
         };
-        targets.truncate(TARGETS_MAX);
+        targets.truncate(most);
         let effect = match first.undone.as_ref().map(|undone| &undone.effect) {
             Some(Effect::Seen(seen)) if nemesis::traits::silence(&first.kind).is_none() => {
                 format!(" ({seen})")

@@ -1,5 +1,6 @@
 //! The scenarios that the program carries, as rows: one for each situation.
 
+use stores::roles::RoleFacts;
 use suite::Bilingual;
 use suite::scenario::{self, Situation, Topic};
 use util::exit::Failure;
@@ -34,6 +35,15 @@ pub fn rows() -> Result<Vec<Row>, Failure> {
         rows.extend(of_file(file, text)?);
     }
     rows.sort_by_key(|row| row.topic);
+    Ok(rows)
+}
+
+/// The rows of a role that has this many nodes.
+pub(crate) fn of_role(role: &RoleFacts, nodes: usize) -> Result<Vec<Row>, Failure> {
+    let text = include_str!("role_scenario.yaml").replace("ROLE_NAME", &role.name);
+    let text = text.replace("WITHOUT_ROLE", if role.is_proxy { "lost" } else { "kept" });
+    let mut rows = of_file("the scenario of a role", stores::intern::text(&text))?;
+    rows.retain(|row| nodes > 1 || row.situation.cell != "one-down");
     Ok(rows)
 }
 

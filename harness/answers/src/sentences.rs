@@ -438,6 +438,11 @@ fn stall(kind: Stall, service: &Service, language: Language) -> String {
             "故障期间没有多数派，强一致的存储只能停止写入。",
             "No majority was left during the fault, so a consistent store has to stop."
         ),
+        Stall::WithoutProxy => localized!(
+            language,
+            "故障期间没有可用的代理，客户端无法访问数据。",
+            "No proxy was left during the fault, so the clients could not reach the data."
+        ),
         Stall::DespiteMajority if is_long => localized!(
             language,
             "虽然还有健康的多数派，中断却超过了 {limit}的上限（--outage-limit）。",
@@ -483,6 +488,11 @@ fn recovery(numbers: &Numbers, language: Language) -> String {
         (Some(Recovery::ByItself), _) => {
             localized!(language, "之后集群自行恢复了服务。", "Afterwards, the cluster served without help.")
         }
+        (Some(Recovery::AfterNodeRepair), _) => localized!(
+            language,
+            "节点需要存储文件中 `repair` 所写的人工步骤，raftcheck 立即执行了它。实际的中断还要加上运维人员的响应时间。",
+            "A node needed the operator's step under `repair`, which raftcheck ran at once. A real outage also lasts until someone does that."
+        ),
         (Some(Recovery::AfterRepair), _) => localized!(
             language,
             "执行了存储文件中的 `repair` 之后，集群才恢复服务。",

@@ -130,7 +130,7 @@ fn is_harmless(run: &Answer) -> bool {
 }
 
 fn is_avoidable_stall(run: &Answer) -> bool {
-    run.verdict == AnswerVerdict::Stalls && run.stall != Some(Stall::WithoutMajority)
+    run.verdict == AnswerVerdict::Stalls && !run.stall.is_some_and(Stall::is_inevitable)
 }
 
 fn has_waited(service: &Service) -> bool {

@@ -2,6 +2,7 @@
 
 use runs::{Runner, StoreMatch};
 use serde::{Deserialize, Serialize};
+use stores::system::NodeId;
 use suite::scenario::{self, Case, Fitted, ScenarioSource, Unfit};
 use suite::{Replaced, Suite, Vocabulary};
 use util::exit::Failure;
@@ -21,6 +22,8 @@ pub struct Subject {
     pub vocabulary: Vocabulary,
     /// The arguments of `--set`.
     pub sets: Vec<String>,
+    /// The arguments of `--upgrade-from`, which `vocabulary` has already.
+    pub upgrade_from: Vec<String>,
     /// `None` leaves the size to the store file.
     pub nodes: Option<u16>,
     /// A longer outage is a stall.
@@ -63,6 +66,17 @@ impl Subject {
             fingerprint: runner.fingerprint(&suite.system),
             settings: self.sets.clone(),
         })
+    }
+
+    /// The rows about the roles that hold no data. Every other row is about the role that does.
+    pub fn role_rows(&self) -> Result<Vec<Row>, Failure> {
+        let system = self.control_suite(None)?.system;
+        let (facts, mut rows) = (system.facts(), Vec::new());
+        for role in facts.roles.iter().filter(|role| !role.holds_data()) {
+            let has_role = |node: &u16| facts.role_of(NodeId(*node)).is_some_and(|own| own.name == role.name);
+            rows.extend(rows::of_role(role, (1..=system.nodes).filter(has_role).count())?);
+        }
+        Ok(rows)
     }
 
     /// Why this row cannot be tested on the store, as far as its file tells.
@@ -123,6 +137,7 @@ impl Subject {
             Err(Unfit::Keys(keys)) => Err(NotTested::MissingKeys { keys }),
             Err(Unfit::Size(needs)) => Err(NotTested::ClusterSize { needs }),
             Err(Unfit::KeepsNothing) => Err(NotTested::KeepsNothing),
+            Err(Unfit::NoOldVersion) => Err(NotTested::NoOldVersion),
             Err(Unfit::Unsupported(why)) => Err(NotTested::Unsupported { why }),
             Err(Unfit::Invalid(problems)) => return Err(Failure::usage(problems.message())),
         })
@@ -137,6 +152,9 @@ impl Subject {
             DEFAULT_OUTAGE_LIMIT_MS => String::new(),
             ms => format!(" --outage-limit {ms}ms"),
         };
-        format!("raftcheck ask {} --cell {cell} --store {store}{nodes}{limit}", row.question)
+        let old = String::from_iter(
+            self.upgrade_from.iter().map(|old| format!(" --upgrade-from {}", shell::quote(old))),
+        );
+        format!("raftcheck ask {} --cell {cell} --store {store}{nodes}{limit}{old}", row.question)
     }
 }

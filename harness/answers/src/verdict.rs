@@ -275,6 +275,7 @@ fn stall(seen: &Observation, yardstick: Yardstick<'_>) -> Option<Stall> {
         || key_outage.is_some_and(|outage| outage.is_ongoing);
     (is_long || is_endless).then_some(match situation.majority {
         Majority::Kept => Stall::DespiteMajority,
+        Majority::Lost if situation.store_role.is_some() => Stall::WithoutProxy,
         Majority::Lost => Stall::WithoutMajority,
     })
 }
@@ -303,7 +304,7 @@ fn may_freeze_decide(seen: &Observation, yardstick: Yardstick<'_>) -> bool {
 fn needs_operator(seen: &Observation, control: &Control) -> bool {
     let is_usual = !control.troubled_nodes.is_empty();
     match seen.numbers.as_ref().and_then(|numbers| numbers.recovery) {
-        Some(Recovery::ClusterStaysDown | Recovery::AfterRepair) => true,
+        Some(Recovery::ClusterStaysDown | Recovery::AfterRepair | Recovery::AfterNodeRepair) => true,
         Some(Recovery::NodeStaysDown) if !is_usual => true,
         _ => seen.has_unexplained_failure && !is_usual,
     }

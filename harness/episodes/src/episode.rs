@@ -149,7 +149,9 @@ fn candidate(
         draft.let_clients_race();
         plan.steps.splice(..0, draft.expand("$plain-calm").unwrap_or_default());
     }
-    draft.add_upgrades(&mut plan.steps);
+    if guide.topic != Some(EpisodeTopic::MixedVersions) {
+        draft.add_upgrades(&mut plan.steps);
+    }
     plan.within_ns = Some(draft.failovers(WITHIN_FAILOVERS as f64));
     if let Some(times) = draft.lease_times
         && !guide.topic.is_some_and(EpisodeTopic::looks_for_leaks)
@@ -439,15 +441,12 @@ impl<'a> Draft<'a> {
 
     /// Spreads the upgrades of all nodes among the steps. One that is skipped comes again in the next turn.
     fn add_upgrades(&mut self, steps: &mut Vec<FaultStep>) {
-        if !self.subject.upgrades() {
-            return;
-        }
-        let nodes = usize::from(self.suite.system.nodes);
+        let nodes =
+            Vec::from_iter(self.suite.system.program.keys().copied().filter(|_| self.subject.upgrades()));
         let length = steps.len();
-        for node in (1..=nodes).rev() {
-            let upgrade = self.expand(&fault_patterns::upgrade_of(node));
-            let at = length * node / nodes;
-            steps.splice(at..at, upgrade.unwrap_or_default());
+        for (position, node) in nodes.iter().enumerate().rev() {
+            let at = length * (position + 1) / nodes.len();
+            steps.splice(at..at, self.upgrades_of(&[*node]));
         }
     }
 

@@ -227,7 +227,15 @@ beyond-ttl: [3..5T]
 second-pattern: ["wait: 0.5..2T; $pattern"]
 final-wait: ["wait: 1..3T"]
 fault-after-write: ["wait: write; $fault"]
-# With --upgrade-from, each node gets this step. NODE stands for its name.
+# A new node leads while the old ones are away. Then only the old ones get its latest writes, so that one of them has to succeed it.
+# An episode has the step of each of the last three names once for each such node, with its name in the place of NODE.
+mixed-versions:
+  - "$old-nodes-leave; wait: 2.5..3T; $new-nodes-lag; wait: 1.5..2T; wait: write; $new-nodes-crash; heal: partition; wait: 2.5..3T"
+old-nodes-leave: ["kill: { target: NODE, limit: none, for: 1.8T }"]
+new-nodes-lag: ["partition: { shape: isolate, target: NODE }"]
+# Without the reset, the kernel would deliver the latest writes when the partition heals.
+new-nodes-crash: ["connections: { target: NODE, how: reset, for: 2T }; kill: { target: NODE, limit: none, for: 2.2T }"]
+# Each node that begins with the old version gets this step. NODE stands for its name.
 upgrade: ["upgrade: { target: NODE, back: false, for: 0.01T }; wait: 0.3..1T"]
 
 # Planned restarts. An episode has a `cluster-stop` and an `operation`. A node that ignores SIGTERM is killed, as by a service manager.

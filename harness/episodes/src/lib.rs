@@ -29,4 +29,5 @@ pub mod subject;
 #[cfg(test)]
 mod tests;
 pub mod topic;
+mod upgrades;
 pub mod value_sizes;

@@ -81,6 +81,8 @@ pub struct TopicOptions {
     /// The longest time for all turns of planned restarts, and the share of their writes that nobody overwrites.
     pub restarts_failovers: f64,
     pub write_once_share: f64,
+    /// The keys of an episode with two versions. An update that a version applies wrongly shows only if it is the last one of its key.
+    pub mixed_version_keys: u64,
     /// The cycles that show a leak of descriptors, and those that show the other leaks too. Both leave room for skipped faults.
     pub few_cycles: u32,
     pub many_cycles: u32,
@@ -99,6 +101,7 @@ impl TopicOptions {
         short_terms: 3,
         restarts_failovers: 24.0,
         write_once_share: 0.7,
+        mixed_version_keys: 16,
         few_cycles: 11,
         many_cycles: 30,
         cycle_failovers: 2.0,

@@ -9,7 +9,7 @@ pub enum Strategy {
     Retests,
     /// Confirming, reducing and rating new findings, and the later runs of kept suites.
     Findings,
-    /// The faults that `--with` adds.
+    /// The faults that `--with` adds, and the upgrade from an old version.
     Requested,
     /// Transactions that conflict, without any fault. Most anomalies of isolation need none.
     Transactions,

@@ -1,6 +1,5 @@
 //! The subject of a hunt: a store, or the store and the faults of a suite.
 
-use std::path::Path;
 use std::sync::Arc;
 
 use checker::params::Params;
@@ -8,8 +7,8 @@ use checker::properties::Applies;
 use events::EventKinds;
 use events::moment::Moment;
 use stores::search::{SearchProfile, Timers};
-use stores::system::{NodeId, StoreFacts};
-use suite::{CheckUse, ProgramUse, Suite, Vocabulary};
+use stores::system::StoreFacts;
+use suite::{CheckUse, Suite, Vocabulary};
 use tempfile::TempDir;
 use util::exit::Failure;
 use util::suggest::one_of;
@@ -21,8 +20,6 @@ use super::value_sizes::ValueRange;
 use super::{fault_patterns, profile};
 
 const SECOND: u64 = 1_000_000_000;
-/// The name of the program that a rolling upgrade begins with.
-const OLD: &str = "old";
 /// The least timeout for a recovery. It is long, because episodes share the processors.
 const QUIESCE_NS_MIN: u64 = 10 * SECOND;
 
@@ -278,6 +275,7 @@ impl Subject {
                 fault_patterns::drawn_faults(),
                 vec![OptionalFault::StallThread.name(), crate::situations::READ_ERROR],
                 facts.actions().map(|action| &*action.name).collect(),
+                Vec::from_iter(self.old_version().map(|_| "upgrade")),
             ]
             .concat(),
             FaultSource::Mix => {
@@ -359,21 +357,6 @@ impl Subject {
         }
     }
 
-    /// Lets each episode begin with this older program, and upgrade its nodes one by one.
-    pub fn upgrade_from(&mut self, program: &Path) -> Result<(), Failure> {
-        if self.faults != FaultSource::Patterns {
-            return Err(Failure::usage(
-                "--upgrade-from is for a store. A suite has its own `programs`, and the fault `upgrade`",
-            ));
-        }
-        let path =
-            if program.components().count() > 1 { std::path::absolute(program)? } else { program.to_owned() };
-        for base in &mut self.bases {
-            base.system.programs.insert(OLD.to_owned(), ProgramUse { path: path.clone(), get: None });
-        }
-        Ok(())
-    }
-
     pub fn has_transactions(&self) -> bool {
         self.bases.iter().any(is_of_transactions)
     }
@@ -382,14 +365,10 @@ impl Subject {
         self.store.vocabulary.system(&self.store.word).is_some_and(|store| !store.failpoints.is_empty())
     }
 
-    pub fn upgrades(&self) -> bool {
-        self.faults == FaultSource::Patterns && !self.suite().system.programs.is_empty()
-    }
-
     pub(super) fn set_size(&self, suite: &mut Suite, nodes: u16) {
         suite.resize(nodes);
         if self.upgrades() {
-            suite.system.program = (1..=nodes).map(|node| (NodeId(node), OLD.to_owned())).collect();
+            self.begin_with_old_version(suite);
         }
     }
 

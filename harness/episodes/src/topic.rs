@@ -90,6 +90,8 @@ pub enum EpisodeTopic {
     /// The only node of a cluster crashes.
     SingleNode,
     Fault(OptionalFault),
+    /// A majority is upgraded and leads, and then a node with the old version takes over.
+    MixedVersions,
     /// Many clients run transactions on few keys, without any fault.
     Contention,
     /// Clients renew leases while the leader is stuck for longer than their TTL.
@@ -139,7 +141,17 @@ impl EpisodeTopic {
                 (Self::StuckLeader, subject.bases.iter().any(has_leases)),
             ],
             Strategy::Transactions => vec![(Self::Contention, subject.has_transactions())],
-            Strategy::Requested => subject.with.iter().map(|fault| (Self::Fault(*fault), true)).collect(),
+            Strategy::Requested => {
+                let can_upgrade = subject.old_version().is_some()
+                    && facts.keeps != Keeps::Nothing
+                    && !subject.without.iter().any(|name| name == "upgrade");
+                subject
+                    .with
+                    .iter()
+                    .map(|fault| (Self::Fault(*fault), true))
+                    .chain([(Self::MixedVersions, can_upgrade)])
+                    .collect()
+            }
             _ => Vec::new(),
         };
         topics.into_iter().filter_map(|(topic, is_possible)| is_possible.then_some(topic)).collect()

@@ -1,7 +1,6 @@
 //! Tests of deduplication, coverage and steering, without processes.
 
 use std::collections::BTreeSet;
-use std::path::Path;
 
 use episodes::coverage::{HuntCoverage, PointCoverage};
 use episodes::crash_points::CrashPointChooser;
@@ -202,7 +201,7 @@ fn points_that_were_not_hit_come_first() {
 fn episodes_vary_the_named_settings_upgrade_every_node_and_leave_out_actions() {
     let mut subject = subject();
     subject.vary(&["pre-vote".to_owned()]).unwrap();
-    subject.upgrade_from(Path::new("etcd")).unwrap();
+    subject.upgrade_from(&["/old/etcd".to_owned()]).unwrap();
     assert!(
         subject.vary(&["program".to_owned()]).is_err() && subject.leave_out(&["compcat".to_owned()]).is_err()
     );

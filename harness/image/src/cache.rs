@@ -11,10 +11,11 @@ use std::path::{Path, PathBuf};
 use util::files::{cache, named};
 
 use crate::paths::remove;
+use crate::spec::Config;
 use crate::{CONFIG, ROOT, UnpackError, layer, layout};
 
 /// Raise this when the same image is unpacked or verified differently, so that the trees of older releases are not used.
-const FORMAT: u32 = 2;
+const FORMAT: u32 = 3;
 
 /// The files that the image in this archive or folder consists of.
 pub fn files(file: &Path) -> Vec<PathBuf> {
@@ -32,6 +33,11 @@ pub fn place(file: &Path) -> io::Result<PathBuf> {
         stamp.ok().hash(&mut state);
     }
     Ok(cache().join(format!("images/v{FORMAT}-{:016x}", state.finish())))
+}
+
+/// The `STOPSIGNAL` of the image that is unpacked at this place.
+pub fn stop_signal(place: &Path) -> Option<String> {
+    serde_json::from_slice::<Config>(&fs::read(place.join(CONFIG)).ok()?).ok()?.stop_signal
 }
 
 /// Unpacks an image to its place, unless it is there.

@@ -22,7 +22,7 @@ mod tests;
 mod user;
 mod volumes;
 
-pub use cache::{files, place, unpack};
+pub use cache::{files, place, stop_signal, unpack};
 pub use enter::enter;
 pub use error::UnpackError;
 

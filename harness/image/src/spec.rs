@@ -77,6 +77,7 @@ pub(crate) struct Config {
     pub(crate) entrypoint: Option<Vec<String>>,
     pub(crate) cmd: Option<Vec<String>>,
     pub(crate) working_dir: Option<String>,
+    pub(crate) stop_signal: Option<String>,
     volumes: Option<BTreeMap<String, Value>>,
 }
 

@@ -239,7 +239,7 @@ fn answer(read: &KeyRead) -> String {
 fn is_lost_everywhere(record: &AuditRecord, key: u64) -> bool {
     let asked = record.readings.iter().filter(|reading| reading.reads.iter().any(|read| read.key == key));
     let asked: BTreeSet<NodeId> = asked.filter_map(|reading| Some(reading.replica?.node)).collect();
-    let uncalled = record.gaps.values().filter(|gap| **gap == Gap::NotCalled).count();
+    let uncalled = record.gaps.values().filter(|gap| matches!(gap, Gap::NotCalled | Gap::Proxy)).count();
     let mut reads =
         record.readings.iter().flat_map(|reading| reading.reads.iter().chain(&reading.ordinary_reads));
     asked.len() + uncalled >= usize::from(record.nodes)
@@ -292,6 +292,7 @@ fn coverage(record: &AuditRecord, hits: &[Nanos], history: &Recording) -> AuditC
     let is_conclusive =
         |reading: &Reading| !reading.reads.is_empty() && Answers::new(record, reading).are_right();
     let mut unaudited = record.gaps.clone();
+    unaudited.retain(|_, gap| *gap != Gap::Proxy);
     if let Some(round) = record.digests.last().filter(|round| round.agrees()) {
         // Equal replicas may all be wrong, so one of them must have been read.
         if record.readings.iter().any(is_conclusive) {

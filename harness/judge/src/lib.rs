@@ -58,6 +58,7 @@ mod rule;
 pub mod stack;
 mod stated;
 pub mod store_message;
+mod versions;
 
 use std::collections::BTreeSet;
 use std::io;
@@ -94,6 +95,7 @@ use rundir::{EndRecord, Lack, StepFailure};
 pub use suite::AUDIT;
 use suite::{Claim, ClaimedEvent, Expect, Suite, When};
 use util::exit::Exit;
+pub use versions::versions_of_nodes;
 
 /// The check that a healed cluster serves writes and reads again, and that each node comes back. Part of every run.
 pub const RECOVERS: &str = "recovers";
@@ -186,6 +188,7 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     recorded.leaks = leaks::check(suite, recorded);
     let mut remarks = recorded.reading_remarks.clone();
     remarks.extend(remark_on_empty_plan(plan));
+    remarks.extend(recorded.record.as_ref().and_then(|record| Some(versions_of_nodes(plan, record)?.en)));
     let mut audit = audit::judge(plan, dir, recorded);
     checks.extend(audit.check.take());
     checks.extend(claims::judge(suite, dir, recorded));
@@ -228,6 +231,7 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     remarks.extend(exercised.add_unchecked(unchecked.concat()));
     let vacuous = vacuity::vacuity(plan, recorded, &exercised)
         .or_else(|| guests::vacuity(suite, recorded))
+        .or_else(|| vacuity::stated_by_steps(plan, recorded))
         .or_else(|| unchecked::vacuity(plan, dir, recorded, &checks, &exercised));
     remarks.extend(remarks_on_limits(plan, &checks, recorded));
     implied::mark(&mut checks, suite);
@@ -344,6 +348,8 @@ fn caveats(plan: &Plan, exercised: &Exercised, recorded: &RecordedRun) -> String
     }
     if recorded.record.as_ref().is_some_and(|record| record.repair().is_some()) {
         caveats.push_str(", after the cluster was repaired");
+    } else if recorded.record.as_ref().is_some_and(|record| record.done_node_repairs().next().is_some()) {
+        caveats.push_str(", with the operator's step for single nodes");
     }
     caveats
 }

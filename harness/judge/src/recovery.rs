@@ -5,6 +5,7 @@
 //! undecided, and so is one of reads or of a node that no longer wait has confirmed.
 
 mod absent_nodes;
+mod node_repairs;
 
 use std::collections::BTreeSet;
 
@@ -42,6 +43,8 @@ pub enum Recovery {
     AfterRestart,
     /// The cluster served again after the `repair` of its store file.
     AfterRepair,
+    /// A node got the `repair` that its store file has for single nodes.
+    AfterNodeRepair,
     /// A node does not work, and the cluster is not known to be down.
     NodeStaysDown,
     /// The cluster acknowledges no writes, or answers no reads.
@@ -78,6 +81,8 @@ impl Recovery {
             Self::NodeStaysDown
         } else if record.repair().is_some() {
             Self::AfterRepair
+        } else if record.done_node_repairs().next().is_some() {
+            Self::AfterNodeRepair
         } else if record.silent.iter().any(is_in_doubt) {
             return None;
         } else if has_exit || !record.silent.is_empty() || !record.interventions.is_empty() {
@@ -142,10 +147,14 @@ fn after_healing(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, heal
     let has_not_crashed = |silent: &&SilentNode| !record.has_crashed(silent.node);
     let absent = Vec::from_iter(record.silent_nodes(Silence::Confirmed).filter(has_not_crashed));
     if !absent.is_empty() {
-        return match busy_host(suite, record) {
+        let failed_step = || node_repairs::failure(record, absent.iter().map(|silent| silent.node));
+        return match busy_host(suite, record).or_else(failed_step) {
             Some(excuse) => undecided(excuse),
             None => absent_nodes::verdict(suite, record, &absent, healed),
         };
+    }
+    if let Some(doubt) = node_repairs::doubt(record) {
+        return undecided(doubt);
     }
     if suite.expect == Expect::Safe
         && let Some(doubt) = absent_nodes::late_removal(record).or_else(|| absent_nodes::expulsion(record))
@@ -173,7 +182,8 @@ fn of_outage(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, healed: 
     if let Some(Intervention::Repair { error: Some(error), .. }) = record.repair() {
         return undecided(format!("{}. Check `repair` in the store file", excerpt(error)));
     }
-    if let Some(excuse) = excuse_for_outage(suite, record).or(busy_host(suite, record)) {
+    let failed_step = || node_repairs::failure(record, (1..=suite.system.nodes).map(NodeId));
+    if let Some(excuse) = excuse_for_outage(suite, record).or(busy_host(suite, record)).or_else(failed_step) {
         return undecided(excuse);
     }
     if let Some(Outage { waited_ns, end: OutageEnd::Waiting }) = record.outage
@@ -347,7 +357,20 @@ pub(super) fn remarks(plan: &Plan, recorded: &RecordedRun) -> Vec<String> {
         } else if facts.has_store_file && record.restarts >= Some(suite.system.nodes.into()) {
             remarks.push("if an operator has to bootstrap your store after all nodes were down, name that step under `repair` in the store file".to_owned());
         }
+        remarks.extend(node_repairs::advice(
+            &facts,
+            record,
+            &Vec::from_iter((1..=suite.system.nodes).map(NodeId)),
+        ));
+    } else {
+        let absent = Vec::from_iter(record.silent_nodes(Silence::Confirmed).map(|silent| silent.node));
+        remarks.extend(
+            (!absent.is_empty())
+                .then(|| node_repairs::advice(&suite.system.facts(), record, &absent))
+                .flatten(),
+        );
     }
+    remarks.extend(node_repairs::remarks(record));
     remarks.extend(absent_nodes::remarks(plan, record));
     // The time for recovery passes in wall-clock time. A permanent fault or an intervention delays its start.
     if plan.permanent.is_none()

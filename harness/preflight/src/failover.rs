@@ -29,14 +29,15 @@ impl Trial {
         unchecked: &mut Vec<NodeId>,
     ) -> Result<(), String> {
         let others: Vec<NodeId> = self.nodes().filter(|node| *node != killed).collect();
-        if others.is_empty() {
+        if self.data_nodes().all(|node| node == killed) {
             say(
                 "kill",
-                "left out: clients call only one node, so neither a failover nor a restart was tried",
+                "left out: only one node holds the data, so neither a failover nor a restart was tried",
             );
             return Ok(());
         }
         self.cluster.signal(killed, NodeSignal::Kill).await.map_err(|error| error.to_string())?;
+        self.has_killed.set(true);
         let begun = Instant::now();
         let limit = self.facts.recovery.unwrap_or(RECOVERY);
         self.successor(killed, begun, limit).await?;
@@ -49,7 +50,7 @@ impl Trial {
                 } else if !self.facts.reports_leader && is_of_read_only_node(error) {
                     return self.restart_fixed_primary(killed, oldest, begun).await;
                 }
-                let hint = if others.len() == 1 {
+                let hint = if self.data_nodes().count() == 2 {
                     "one node of two is no majority, so try it with `--nodes 3`"
                 } else {
                     "check how the nodes learn of each other. If the store needs longer, raise `recovery:`. If it has no failover, \
@@ -162,7 +163,7 @@ impl Trial {
                 && self.system.shard(killed).is_some()
                 && self.system.shard(*node) == self.system.shard(killed)
         };
-        while self.nodes().any(|node| is_peer(&node)) {
+        while self.data_nodes().any(|node| is_peer(&node)) {
             if let Some(leader) = self.snapshot().await.leaders().into_iter().find(is_peer) {
                 say("shard", &format!("{leader} leads in the place of {killed} after {}", took(begun)));
                 break;

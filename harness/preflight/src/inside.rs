@@ -29,7 +29,11 @@ impl Trial {
             let nodes = self.nodes_of(role);
             let mut found = BTreeSet::new();
             if !role.name.is_empty() {
-                let called = if role.is_backstage { "" } else { ", which clients call" };
+                let called = match role.is_backstage {
+                    true if role.holds_data() => ", which holds the data",
+                    true => "",
+                    false => ", which clients call",
+                };
                 say("role", &format!("{}: {}{called}", role.name, stores::ids::list(&nodes)));
             }
             let stated = || STATUS_NUMBERS.iter().filter(|number| role.fields.contains(&number.field));

@@ -53,7 +53,7 @@ impl Trial {
             return Ok(None);
         }
         let begun = Instant::now();
-        let nodes = self.clients.all.len();
+        let nodes = self.data_nodes().count();
         let mut claims = self.claims().await;
         let mut may_all_lead = None;
         while claims.is_empty() || (nodes > 1 && claims.len() == nodes) {
@@ -96,9 +96,9 @@ impl Trial {
     /// The nodes that say that they lead.
     async fn claims(&self) -> Vec<(NodeId, View)> {
         let mut claims = Vec::new();
-        for (node, _) in &self.clients.all {
-            let view = self.cluster.observe(*node, ANSWER_LIMIT).await;
-            claims.extend(view.filter(|view| view.role == Some(Role::Leader)).map(|view| (*node, view)));
+        for node in self.data_nodes() {
+            let view = self.cluster.observe(node, ANSWER_LIMIT).await;
+            claims.extend(view.filter(|view| view.role == Some(Role::Leader)).map(|view| (node, view)));
         }
         claims
     }

@@ -224,7 +224,7 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
     match leader {
         Err(mistake) => mistakes.insert(0, mistake),
         Ok(leader) if mistakes.is_empty() => {
-            let killed = leader.or(nodes.first().copied()).unwrap_or(NodeId(1));
+            let killed = leader.or(trial.data_nodes().next()).unwrap_or(NodeId(1));
             let others: Vec<NodeId> = nodes.into_iter().filter(|node| *node != killed).collect();
             mistakes.extend(
                 trial.failover(killed, oldest, &mut unchecked).await.err().or_else(|| trial.ended(&others)),

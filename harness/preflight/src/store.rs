@@ -1,6 +1,6 @@
 //! A store on trial: its running cluster, its clients, and the calls at each node.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -47,6 +47,7 @@ pub(super) struct Trial {
     pub(super) groups: Vec<Group>,
     /// Whether a call has got a wrong answer, which no lack of room explains.
     pub(super) has_wrong_answer: bool,
+    pub(super) has_killed: Cell<bool>,
 }
 
 impl Trial {
@@ -76,12 +77,26 @@ impl Trial {
             Group::ListTransactions
         };
         let groups = Group::of(clients.functions, transactions);
-        Self { system, cluster, facts, clients, at_nodes, groups, has_wrong_answer: false }
+        Self {
+            system,
+            cluster,
+            facts,
+            clients,
+            at_nodes,
+            groups,
+            has_wrong_answer: false,
+            has_killed: Cell::new(false),
+        }
     }
 
     /// The nodes that clients call.
     pub(super) fn nodes(&self) -> impl Iterator<Item = NodeId> {
         self.hosts().filter(|node| self.facts.serves(*node))
+    }
+
+    /// The nodes that hold the data.
+    pub(super) fn data_nodes(&self) -> impl Iterator<Item = NodeId> {
+        self.hosts().filter(|node| self.facts.holds_data(*node))
     }
 
     pub(super) fn hosts(&self) -> impl Iterator<Item = NodeId> {
@@ -104,7 +119,7 @@ impl Trial {
         let mut errors = CallErrors::default();
         let mut is_reported = false;
         let (Some(group), mut round) = (self.groups.first(), first) else { return Err(errors) };
-        let is_new = nodes.len() == self.clients.all.len();
+        let is_new = nodes.len() == self.clients.all.len() && !self.has_killed.get();
         loop {
             let is_last = begun.elapsed() >= limit;
             for client in self.at_nodes.iter().filter(|(node, _)| nodes.contains(node)) {

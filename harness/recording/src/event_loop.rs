@@ -430,9 +430,9 @@ impl EventLoop {
                 watch.viewed(node, view, life, now)?;
             }
         }
-        // For steps, `leader` is that of the nodes that clients call.
+        // For steps, `leader` is that of the nodes that hold the data.
         if let Some(view) = view.as_mut()
-            && !self.facts.serves(node)
+            && !self.facts.holds_data(node)
         {
             (view.role, view.leader) = (None, None);
         }

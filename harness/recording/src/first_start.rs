@@ -26,11 +26,11 @@ pub(super) async fn begin(plan: &Plan, cluster: &Cluster, faults: &Arc<FaultExec
             view: None,
             rules: Vec::new(),
             program: cluster.program(id),
+            programs: cluster.programs(id),
         };
         let snapshot = ClusterSnapshot {
             nodes: cluster.nodes().into_iter().map(about_to_start).collect(),
             spares: Vec::new(),
-            programs: cluster.programs(),
             healed: Vec::new(),
             active: faults.nemesis.claims(),
             fresh: std::time::Duration::ZERO,

@@ -29,6 +29,7 @@ mod member_log;
 mod memory;
 mod moments;
 mod node_probe;
+mod node_repairs;
 mod observation;
 mod output;
 mod planned;

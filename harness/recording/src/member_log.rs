@@ -96,11 +96,12 @@ impl MemberLog {
                     self.state().pending.insert(request);
                 }
             }
-            Action::Start { nodes, how, .. } => {
+            Action::Start { nodes, how, expect, .. } => {
+                // A node has to come back in any version, unless the step expects it to refuse that.
                 if how.rules.is_some()
                     || how.cluster.is_some()
                     || how.members.is_some()
-                    || how.program.is_some()
+                    || (how.program.is_some() && *expect == script::model::StartExpect::Refused)
                 {
                     for &node in nodes {
                         self.note_once(MemberFact::StartedAsOther { node });
@@ -218,10 +219,10 @@ impl MemberLog {
         group_count > 0
     }
 
-    /// The leader of the nodes that clients call.
+    /// The leader of the nodes that hold the data.
     pub(super) async fn leader(&self) -> Option<NodeId> {
-        let serving = self.store.serving(self.cluster.nodes().len() as u16);
-        self.leader_among(&serving).await.map(|(leader, _)| leader)
+        let replicas = self.store.replicas(self.cluster.nodes().len() as u16);
+        self.leader_among(&replicas).await.map(|(leader, _)| leader)
     }
 
     async fn leader_among(&self, nodes: &[NodeId]) -> Option<(NodeId, View)> {
@@ -247,7 +248,7 @@ impl MemberLog {
             let mut running = among.clone();
             running.retain(|node| self.cluster.process(*node) == ProcessState::Running);
             let reports_leader =
-                among.iter().any(|node| self.store.serves(*node)) && self.store.leader_question.is_some();
+                among.iter().any(|node| self.store.holds_data(*node)) && self.store.leader_question.is_some();
             let (asked, needed) = match self.leader_among(&among).await {
                 Some((leader, _)) => (vec![leader], 1),
                 // A restarted node may list the first members until a leader has told it what is committed.

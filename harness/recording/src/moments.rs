@@ -35,6 +35,11 @@ impl From<Entered> for Incoming {
 impl EventLoop {
     /// Counts a moment and notifies the director, if anything in this run waits for moments.
     pub(super) fn moment(&mut self, moment: Moment, actor: NodeId, at: Nanos) -> Result<Option<RunEnd>> {
+        // A proxy only passes on the acknowledgement of the leader.
+        let is_passed_on = moment == Moment::Write && self.moments.is_some() && self.facts.is_proxy(actor);
+        let first_replica = || self.facts.replicas(self.plan.suite.system.nodes).first().copied();
+        let actor =
+            if is_passed_on { self.leader_in_turn().or_else(first_replica).unwrap_or(actor) } else { actor };
         let is_in_time = self.in_phase(Phase::Faults).is_some_and(|since| at >= since);
         // The faults of a plan cannot name a spare host.
         let is_target = self.scripted.is_some() || actor.0 <= self.plan.suite.system.nodes;
@@ -126,10 +131,10 @@ impl EventLoop {
         Ok(end)
     }
 
-    /// The leader of the nodes that clients call. Shards take turns.
+    /// The leader of the nodes that hold the data. Shards take turns.
     fn leader_in_turn(&self) -> Option<NodeId> {
         let mut snapshot = self.snapshot();
-        snapshot.nodes.retain(|node| self.facts.serves(node.id));
+        snapshot.nodes.retain(|node| self.facts.holds_data(node.id));
         let group =
             |node| (self.facts.role_of(node).map(|role| &role.name), self.cluster.system().shard(node));
         let groups = BTreeSet::from_iter(snapshot.leaders().into_iter().map(group));

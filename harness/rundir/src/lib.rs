@@ -41,7 +41,8 @@ pub use fault_span::{CRASH_AT, FaultOutcome, FaultSpan, UndoneFault};
 pub use limitation::Limitation;
 use nemesis::target::Effect;
 pub use recovery::{
-    Absence, Intervention, NodeRestart, NodeReturn, Outage, OutageEnd, ServingCount, Silence, SilentNode,
+    Absence, Intervention, NodeRepairRecord, NodeRestart, NodeReturn, Outage, OutageEnd, ServingCount,
+    Silence, SilentNode,
 };
 pub use run_event::{CallCounts, Lack, Phase, RunEvent};
 use serde::{Deserialize, Serialize};
@@ -98,6 +99,12 @@ pub struct RunRecord {
     pub read_outage: Option<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub interventions: Vec<Intervention>,
+    /// The operator's steps for single nodes whose cause came while the clients worked.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub node_repairs: Vec<NodeRepairRecord>,
+    /// The versions that each node has run, in order. A node that the suite has no other version for is left out.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub versions: BTreeMap<NodeId, Vec<String>>,
     /// The steps `fill`, `burst` and `pause-writes` that have begun.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub writes: Vec<WritesRecord>,
@@ -290,6 +297,8 @@ impl RunRecord {
             unformed: None,
             undecided_start: None,
             guests: None,
+            node_repairs: Vec::new(),
+            versions: Default::default(),
         }
     }
 }

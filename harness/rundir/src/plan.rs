@@ -44,6 +44,9 @@ pub struct Plan {
     pub file: Option<String>,
     /// The overrides of the command line, `name=value`.
     pub overrides: Vec<String>,
+    /// If the suite has several versions of the store: what each reports or consists of, by name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub versions: BTreeMap<String, String>,
     /// The faults, in the order in which they are due.
     pub faults: Vec<Planned>,
     /// The fault that stays during recovery.
@@ -248,6 +251,7 @@ impl Plan {
             copy: None,
             save_files_to: None,
             covered_functions: None,
+            versions: Default::default(),
         })
     }
 

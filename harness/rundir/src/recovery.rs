@@ -1,7 +1,7 @@
 //! The parts of `run.json` that say whether the cluster and its nodes came back after the healing, and what help they got.
 
 use serde::{Deserialize, Serialize};
-use stores::repair::RepairCause;
+use stores::repair::{NodeRepairCause, RepairCause};
 use stores::system::NodeId;
 
 use crate::roster::Excuse;
@@ -136,6 +136,19 @@ pub enum Intervention {
     },
 }
 
+/// The `repair` of the store file for one node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NodeRepairRecord {
+    pub node: NodeId,
+    pub after: NodeRepairCause,
+    /// When its cause was seen.
+    pub at: Nanos,
+    /// False for the step of a former leader, if the node was not seen to lead.
+    pub is_cause_certain: bool,
+    /// The last error, if no attempt has succeeded.
+    pub error: Option<String>,
+}
+
 impl Intervention {
     /// When it began.
     pub fn at(&self) -> Nanos {
@@ -187,6 +200,10 @@ impl RunRecord {
 
     pub fn repair(&self) -> Option<&Intervention> {
         self.interventions.iter().find(|intervention| matches!(intervention, Intervention::Repair { .. }))
+    }
+
+    pub fn done_node_repairs(&self) -> impl Iterator<Item = &NodeRepairRecord> {
+        self.node_repairs.iter().filter(|step| step.error.is_none())
     }
 
     /// The silent nodes of this kind. The roster can excuse one that the recording has waited for.

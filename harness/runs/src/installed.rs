@@ -10,6 +10,7 @@ mod code_files;
 mod fingerprint;
 mod named_files;
 mod private_files;
+mod versions;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -21,7 +22,7 @@ pub use fingerprint::LateCode;
 use parking_lot::Mutex;
 use report::terminal;
 use stores::system::{HostCommand, Purpose, Unavailable};
-use suite::Suite;
+use suite::{Suite, SystemUse};
 use util::exit::{Exit, Failure};
 use util::shell;
 
@@ -45,6 +46,16 @@ enum ProbeError {
     Interrupted,
 }
 
+impl ProbeError {
+    /// Says that it is another version of the store that cannot be started.
+    fn of_version(mut self, name: &str) -> Self {
+        if let ProbeError::Missing(problem) | ProbeError::Mistake(problem) = &mut self {
+            problem.what = format!("in the version `{name}`, {}", problem.what);
+        }
+        self
+    }
+}
+
 impl From<Unavailable> for ProbeError {
     fn from(missing: Unavailable) -> Self {
         ProbeError::Missing(missing)
@@ -56,30 +67,24 @@ impl From<Unavailable> for ProbeError {
 pub(super) struct Builds {
     /// The results of the builds so far, by their folders and commands.
     results: Mutex<BTreeMap<BuildKey, Result<(), ProbeError>>>,
+    /// What the other versions of each store have reported, by the name and the settings of that store.
+    versions: Mutex<BTreeMap<VersionKey, Result<String, ProbeError>>>,
     lists: carried::Lists,
     fingerprints: fingerprint::Fingerprints,
 }
 
 type BuildKey = (PathBuf, Vec<String>);
+type VersionKey = (String, Vec<(String, String)>);
 
 impl Runner {
     /// The version of the store of a suite. A failure calls the suite `name`.
     pub(super) fn version(&self, suite: &Suite, name: &str) -> Result<String, Failure> {
         require_variables(suite, name)?;
-        let system = suite.system.build().map_err(|error| Failure::usage(format!("{name}: {error}")))?;
+        suite.system.build().map_err(|error| Failure::usage(format!("{name}: {error}")))?;
         let found = || {
             suite.system.unpack()?;
-            suite.system.find_programs()?;
-            if let Some(command) = system.host_command(Purpose::Build)? {
-                self.build(suite, &command)?;
-            }
-            // The build may have written them.
-            suite.system.images().iter().try_for_each(|file| unpack_image(file))?;
-            let known = system.probe()?;
-            let reported = system
-                .host_command(Purpose::Version)?
-                .map(|command| self.ask_version(system.name(), &command));
-            Ok(reported.transpose()?.flatten().unwrap_or(known))
+            let own = self.probe_store(&suite.system.in_version(&Default::default()))?;
+            self.probe_other_versions(&suite.system).map(|()| own)
         };
         found().map_err(|lack| match lack {
             ProbeError::Missing(lack) => {
@@ -92,9 +97,25 @@ impl Runner {
         })
     }
 
+    /// Builds a store, looks for its programs, and asks for its version.
+    fn probe_store(&self, used: &SystemUse) -> Result<String, ProbeError> {
+        let unfit = |what| {
+            ProbeError::Mistake(Unavailable { what, fix: "correct the settings of the store".to_owned() })
+        };
+        let system = used.build().map_err(unfit)?;
+        if let Some(command) = system.host_command(Purpose::Build)? {
+            self.build(&used.system, &command)?;
+        }
+        // The build may have written them.
+        used.images().iter().try_for_each(|file| unpack_image(file))?;
+        let known = system.probe()?;
+        let reported =
+            system.host_command(Purpose::Version)?.map(|command| self.ask_version(system.name(), &command));
+        Ok(reported.transpose()?.flatten().unwrap_or(known))
+    }
+
     /// Runs a build, once in the life of this runner.
-    fn build(&self, suite: &Suite, command: &HostCommand) -> Result<(), ProbeError> {
-        let store = &suite.system.system;
+    fn build(&self, store: &str, command: &HostCommand) -> Result<(), ProbeError> {
         let run = || {
             terminal::note(&format!("note: building {store}: {}", shown(command)));
             let _busy = terminal::busy(&format!("building {store}"));

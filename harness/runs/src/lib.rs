@@ -182,6 +182,8 @@ impl Runner {
         out: &Path,
         reporter: &dyn Reporter,
     ) -> Result<Judged, Failure> {
+        let plan =
+            &Plan { versions: self.version_labels(&plan.suite.system, request.version), ..plan.clone() };
         Ok(Session { runner: self, request, plan, supervision }.run(out, reporter)?)
     }
 }

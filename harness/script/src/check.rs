@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use events::{EventKind, EventKinds};
 use stores::logs::LogEvent;
 
-use super::expr::{Comparison, Expr, ExprKind, Function, Parameter, Type, WORDS, role_word};
+use super::expr::{Comparison, Expr, ExprKind, Function, Parameter, Sign, Type, WORDS, role_word};
 use super::parse::ParseError;
 
 /// The names in scope at one step.
@@ -85,11 +85,7 @@ pub fn check(expr: &Expr, context: &CheckContext<'_>, out: &mut Vec<ParseError>)
             }
             Type::Nodes
         }
-        ExprKind::Sum(left, _, right) => {
-            demand(left, &[Type::Number], context, out);
-            demand(right, &[Type::Number], context, out);
-            Type::Number
-        }
+        ExprKind::Sum(left, sign, right) => sum(left, *sign, right, context, out),
         ExprKind::Compare(left, comparison, right) => compare(expr, left, *comparison, right, context, out),
         ExprKind::And(parts) | ExprKind::Or(parts) => {
             for part in parts {
@@ -99,6 +95,23 @@ pub fn check(expr: &Expr, context: &CheckContext<'_>, out: &mut Vec<ParseError>)
         }
         ExprKind::Not(inner) => demand(inner, &[Type::Truth], context, out),
     }
+}
+
+/// A sum or a difference of numbers, or the difference of two sets of nodes.
+fn sum(left: &Expr, sign: Sign, right: &Expr, context: &CheckContext<'_>, out: &mut Vec<ParseError>) -> Type {
+    const NODES: [Type; 2] = [Type::Node, Type::Nodes];
+    let allowed: &[Type] =
+        if sign == Sign::Minus { &[Type::Number, Type::Node, Type::Nodes] } else { &[Type::Number] };
+    let first = demand(left, allowed, context, out);
+    let allowed: &[Type] = if first == Type::Anything {
+        allowed
+    } else if NODES.contains(&first) {
+        &NODES
+    } else {
+        &[Type::Number]
+    };
+    let is_of_nodes = [first, demand(right, allowed, context, out)].iter().any(|side| NODES.contains(side));
+    if is_of_nodes { Type::Nodes } else { Type::Number }
 }
 
 /// Checks an expression at a place where only some types make sense.

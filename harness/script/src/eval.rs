@@ -98,6 +98,7 @@ impl EvalContext<'_> {
                 (ExprValue::Number(a), ExprValue::Number(b), Sign::Minus) => {
                     ExprValue::Number(a.saturating_sub(b))
                 }
+                (_, _, Sign::Minus) => ExprValue::Nodes(&self.nodes(left)? - &self.nodes(right)?),
                 _ => return None,
             },
             ExprKind::Compare(left, comparison, right) => {
@@ -241,6 +242,7 @@ impl EvalContext<'_> {
                 Some(ExprValue::Nodes(self.scene.members.difference(&without).copied().collect()))
             }
             Function::Primaries => self.primaries().map(ExprValue::Nodes),
+            Function::Proxies => Some(ExprValue::Nodes(self.scene.proxies())),
             Function::Peers => Some(ExprValue::Nodes(self.scene.peers(&self.nodes(args.first()?)?))),
             Function::Majority => Some(ExprValue::Nodes(self.scene.majority(node(0)?))),
             Function::Half => Some(ExprValue::Nodes(self.scene.half(node(0)?))),
@@ -312,9 +314,9 @@ impl EvalContext<'_> {
     /// Unknown while no node leads.
     fn primaries(&self) -> Option<BTreeSet<NodeId>> {
         if self.scene.is_leaderless {
-            let is_called =
+            let has_data =
                 |node: &NodeId| self.scene.nodes.get(node).is_some_and(|seen| !seen.group.is_internal);
-            return Some(BTreeSet::from([self.scene.current_members().find(is_called)?]));
+            return Some(BTreeSet::from([self.scene.current_members().find(has_data)?]));
         }
         let mut claims: BTreeMap<&Group, Vec<_>> = BTreeMap::new();
         for (term, node) in self.playing(RoleValue::Leader)? {
@@ -615,6 +617,7 @@ mod tests {
             "leader() = n1 and leaders() = {n1} and others(L) = {n2, n3}",
             "primaries() = {n1} and first(peers(L)) = n2 and majority(n3) = {n1, n3} and half(n3) = {n3}",
             "leader_of({n1, n3}) = n1",
+            "nodes() - L - {n3} = {n2} and L - L = {} and proxies() = {}",
             "crashed() = {n3} and crashed() != {} and ready(n1) and not ready(n3)",
             "role(n3) = down and exited(n3) and not running(n3)",
             "acked(r) and reply(r) = 7 and reply(r) > 6 and reply(r) >= reply(r) and not reply(r) > reply(r) and pending(w) and not acked(w)",

@@ -88,7 +88,7 @@ pub enum ExprKind {
     List(Vec<Expr>),
     /// `{n1, n2}`
     Set(Vec<Expr>),
-    /// `+` or `-`
+    /// `+` or `-` of numbers, or `-` of sets of nodes.
     Sum(Box<Expr>, Sign, Box<Expr>),
     /// `a >= b`
     Compare(Box<Expr>, Comparison, Box<Expr>),
@@ -250,7 +250,8 @@ functions! {
     Followers = "followers"() -> Nodes, "All nodes that say that they follow.";
     Nodes = "nodes"() -> Nodes, "The first members of the cluster.";
     Others = "others"(Nodes) -> Nodes, "The first members of the cluster, without the named nodes.";
-    Primaries = "primaries"() -> Nodes, "The leader of each group that clients call. In a store that reports no leader, its first node.";
+    Primaries = "primaries"() -> Nodes, "The leader of each group that holds data. In a store that reports no leader, its first node.";
+    Proxies = "proxies"() -> Nodes, "The nodes through which clients reach the role that holds the data.";
     Peers = "peers"(Nodes) -> Nodes, "The other members of the replica group of the named nodes.";
     Majority = "majority"(Node) -> Nodes, "The smallest majority of its group that includes the node.";
     Half = "half"(Node) -> Nodes, "Half of its group, rounded down, including the node.";
@@ -336,6 +337,7 @@ impl Function {
             | Function::Ready
             | Function::Crashed
             | Function::Primaries
+            | Function::Proxies
             | Function::Peers
             | Function::Majority
             | Function::Half
@@ -361,6 +363,7 @@ impl Function {
             self,
             Function::Nodes
                 | Function::Others
+                | Function::Proxies
                 | Function::Peers
                 | Function::Majority
                 | Function::Half

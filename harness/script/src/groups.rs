@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use cluster::control::ProcessState;
 use stores::system::NodeId;
 
 use super::scene::Scene;
@@ -13,6 +14,21 @@ impl Scene {
     /// The first members that no step has removed.
     pub(crate) fn current_members(&self) -> impl Iterator<Item = NodeId> {
         self.members.difference(&self.removed).copied()
+    }
+
+    pub fn proxies(&self) -> BTreeSet<NodeId> {
+        let is_proxy = |node: &NodeId| self.nodes.get(node).is_some_and(|seen| seen.group.is_proxy);
+        self.current_members().filter(is_proxy).collect()
+    }
+
+    /// The node that takes a call for this one: a running proxy if it is behind one, and otherwise the node itself.
+    pub fn entry_to(&self, node: NodeId) -> NodeId {
+        if self.nodes.get(&node).is_none_or(|seen| seen.group.is_internal) {
+            return node;
+        }
+        let is_out =
+            |proxy: &NodeId| self.nodes.get(proxy).is_none_or(|seen| seen.process != ProcessState::Running);
+        self.proxies().into_iter().min_by_key(is_out).unwrap_or(node)
     }
 
     /// The other members of the groups of these nodes.

@@ -57,8 +57,10 @@ pub struct ObservedNode {
 pub struct Group {
     /// The name of its role in the store file.
     pub role: String,
-    /// Whether clients do not call the nodes of that role.
+    /// Whether that role holds none of the clients' data.
     pub is_internal: bool,
+    /// Whether clients call that role, and it passes their calls on.
+    pub is_proxy: bool,
     pub shard: Option<String>,
 }
 

@@ -175,15 +175,14 @@ fn move_to(store: &mut Description, folder: &Path) {
 /// Points the settings and programs that were in the old folder at the new one.
 fn rebase_paths(system: &mut SystemUse, old: &Path, new: &Path) {
     let moved = |path: &Path| Some(new.join(path.strip_prefix(old).ok()?)).filter(|path| path.exists());
-    for value in system.rules.iter_mut().flat_map(|rules| rules.set.values_mut()) {
+    let of_versions = system.programs.values_mut().flat_map(|version| version.settings.values_mut());
+    for value in system.rules.iter_mut().flat_map(|rules| rules.set.values_mut()).chain(of_versions) {
         if let Some(path) = moved(Path::new(value)) {
             *value = path.display().to_string();
         }
     }
     for program in system.programs.values_mut() {
-        if let Some(path) = moved(&program.path) {
-            program.path = path;
-        }
+        program.path = program.path.take().map(|path| moved(&path).unwrap_or(path));
     }
 }
 

@@ -29,12 +29,14 @@ mod shape;
 pub mod shipped;
 mod sql;
 mod steps;
+mod stop;
 mod storage;
 mod store;
 #[cfg(test)]
 mod tests;
 mod unused;
 mod unused_keys;
+mod upgrade;
 mod values;
 mod versions;
 
@@ -45,6 +47,7 @@ pub use reference::reference;
 pub use roles::NODES_MAX;
 pub use store::store_schema;
 use stores::described::Description;
+pub use upgrade::read_version;
 use yaml::diagnostics::{Diagnostic, Diagnostics, Problems, SourceSpan};
 use yaml::{characters, encoding, tree};
 

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use serde_json::Value;
 use stores::described::{
-    Description, Image, NodeFile, RequestTemplate, Restart, Service, TLS_FILES, WriteTime,
+    Description, Image, NodeFile, RequestTemplate, Restart, Service, Stop, TLS_FILES, WriteTime,
 };
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, scalar};
@@ -17,7 +17,7 @@ use super::known::{KnownNames, can_be_a_name};
 use super::roles::RoleKeys;
 use super::shape::{self, command, either, map, object, some, text, texts};
 use super::values::{entries, environment, words};
-use super::{OF_NODES, logs, names, operator, repair, requests, storage};
+use super::{OF_NODES, logs, names, operator, repair, requests, stop, storage};
 
 keys! {
     /// The keys about what a node runs. Every role inherits them.
@@ -25,6 +25,10 @@ keys! {
 
     /// The command of a node. The server must stay in the foreground, and listen at {address}.
     const START: Key<Custom> = key("start", Custom(start_shape));
+
+    /// How a node is stopped gracefully: a signal, or a request or command that is written like an action. The default is the
+    /// `STOPSIGNAL` of its image, or else SIGTERM to all of its processes.
+    const STOP: Key<Custom> = key("stop", Custom(stop::shape));
 
     /// Several programs of a node, by name, instead of `start`.
     const SERVICES: Key<Custom> =
@@ -74,8 +78,9 @@ keys! {
     /// What an operator can ask of the store, by name.
     const ACTIONS: Key<Custom> = key("actions", Custom(|| map(operator::action_shape(Vec::new()))));
 
-    /// What an operator does if the cluster stays down, as after all nodes were down.
-    const REPAIR: Key<Custom> = key("repair", Custom(|| operator::action_shape(repair::repair_keys())));
+    /// What an operator does if the cluster stays down, as after all nodes were down, or for one node after its restart or
+    /// after it was deposed. Several such steps are a list, and each has `after` then.
+    const REPAIR: Key<Custom> = key("repair", Custom(|| some(operator::action_shape(repair::repair_keys()))));
 
     /// The files in which a node keeps its log, its vote and its snapshots.
     const STORAGE: Key<Custom> = key("storage", Custom(|| object([storage::storage_keys()])));
@@ -190,11 +195,10 @@ pub(crate) fn read(
     part.membership =
         MEMBERSHIP.take(fields).and_then(|entry| operator::membership(&entry.value, &known, out));
     part.actions = operator::actions(ACTIONS.take(fields), part, &known, &shared.refusals, out);
-    if let Some(entry) = REPAIR.take(fields)
-        && let Some((action, procedure)) = repair::read(entry, part, &known, &shared.refusals, out)
-    {
-        (part.repair, part.repair_procedure) = (Some(action), procedure);
+    if let Some(entry) = REPAIR.take(fields) {
+        repair::read(entry, part, &known, &shared.refusals, out);
     }
+    part.stop = STOP.take(fields).and_then(|entry| stop::read(entry, part, &known, &shared.refusals, out));
     let port = part.client.port;
     requests_of(part).for_each(|request| shared.complete(request, port));
 }
@@ -206,7 +210,12 @@ pub(crate) fn requests_of(part: &mut Description) -> impl Iterator<Item = &mut R
         .flatten()
         .map(|probe| &mut probe.request);
     let status = part.status.iter_mut().map(|question| &mut question.request);
-    let actions = part.actions.iter_mut().chain(&mut part.repair).flat_map(|action| {
+    let stop = part
+        .stop
+        .iter_mut()
+        .filter_map(|stop| if let Stop::Request(action) = stop { Some(&mut **action) } else { None });
+    let repairs = part.repair.iter_mut().chain(part.node_repairs.iter_mut().map(|repair| &mut repair.action));
+    let actions = part.actions.iter_mut().chain(repairs).chain(stop).flat_map(|action| {
         let steps = action.steps.iter_mut().chain(&mut action.undo).map(|step| &mut step.request);
         steps.chain(action.done.iter_mut().map(|probe| &mut probe.request))
     });
@@ -271,7 +280,7 @@ fn image(node: &YamlNode, chosen: &KnownNames, out: &mut Diagnostics) -> Option<
     }
     let text = &scalar(file, "the file of an image", out)?.text;
     chosen.and(["folder"]).check(text, &file.place, out);
-    Some(Image { file: text.clone(), user: user.unwrap_or_default(), ..Image::default() })
+    Some(Image { file: text.clone(), user: user.unwrap_or_default() })
 }
 
 /// `files: { zoo.cfg: "text" }`, or `{ redis.conf: { once: "text" } }` for a file that the store rewrites.

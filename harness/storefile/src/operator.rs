@@ -195,6 +195,14 @@ pub(crate) fn actions(
     actions
 }
 
+/// Reports the keys of an action that is a fault, in one that is none.
+pub(crate) fn refuse_keys_of_faults(entry: &MapEntry, help: &str, out: &mut Diagnostics) {
+    for other in [AT.name, TARGET.name, UNDO.name].into_iter().filter_map(|key| entry.value.entry(key)) {
+        let message = format!("`{}` takes no `{}`", entry.key, other.key);
+        out.push(Diagnostic::new(other.key_place.clone(), message).help(help));
+    }
+}
+
 pub(crate) fn refuse_call_without_program(
     entry: &MapEntry,
     action: &Action,

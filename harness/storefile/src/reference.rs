@@ -3,7 +3,10 @@
 use stores::described::placeholders;
 
 use super::key::KeyDoc;
-use super::{calls, hunt, logs, names, node, operator, repair, requests, roles, sql, steps, storage, store};
+use super::{
+    calls, hunt, logs, names, node, operator, repair, requests, roles, sql, steps, stop, storage, store,
+    upgrade,
+};
 
 const HEAD: &str = "# The keys of a store file
 
@@ -25,13 +28,19 @@ fn first_keys() -> Vec<KeyDoc> {
     keys
 }
 
-const SECTIONS: [(&str, &str, Keys); 26] = [
+const SECTIONS: [(&str, &str, Keys); 28] = [
     ("The first ten keys", "Most stores need no others. The sections below have all keys.", first_keys),
     ("The store", "", store::store_keys),
     ("`hunt`", "See [other clusters](hunts.md#other-clusters).", hunt::hunt_keys),
+    ("`upgrade`", "See [versions](store-clusters.md#versions).", upgrade::upgrade_keys),
     ("A node", "These keys stand at the top of the file, or in a role.", node::node_keys),
     ("A role", "It also has the keys of a node. See [roles](store-clusters.md#roles).", roles::role_keys),
     ("`start` as a map", "", node::start_keys),
+    (
+        "`stop` as a signal",
+        "A signal alone is short for `signal`. See [stopping a node](store-clusters.md#stopping-a-node).",
+        stop::stop_keys,
+    ),
     ("A service", "A command alone is short for `start`.", node::service_keys),
     ("`image` as a map", "", node::image_keys),
     ("A list", "", names::list_keys),

@@ -2,6 +2,7 @@
 //!
 //! Invariant: each role is read as if the file had only that kind of node. Its keys lie over those at the top that it inherits.
 
+use stores::described::NodeRole;
 use util::suggest;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
@@ -84,6 +85,33 @@ pub(crate) fn read(
         })
     };
     given.iter().enumerate().filter_map(role).collect()
+}
+
+/// The role that `entry` names. Without one, it is the only role with a `leader`, if clients call none that has one.
+pub(crate) fn data_role(
+    entry: Option<&MapEntry>,
+    root: &YamlNode,
+    roles: &[NodeRole],
+    out: &mut Diagnostics,
+) -> Option<String> {
+    if let Some(entry) = entry {
+        let names = Vec::from_iter(roles.iter().map(|role| role.name.as_str()));
+        return named(&entry.value, &names, out).map(str::to_owned);
+    }
+    let with_leader = Vec::from_iter(roles.iter().filter(|role| role.description.leader.is_some()));
+    match with_leader[..] {
+        _ if with_leader.iter().any(|role| !role.is_backstage) => None,
+        [] => None,
+        [only] => Some(only.name.clone()),
+        [.., last] => {
+            let place = root.entry("roles").map_or(&root.place, |entry| &entry.key_place);
+            out.warn(
+                Diagnostic::new(place.clone(), "several roles have a `leader`, and clients call none of them")
+                    .help(format!("name the one that holds the data, as in `data-role: {}`. Until then, no fault aims at the leader", last.name)),
+            );
+            None
+        }
+    }
 }
 
 /// The name of one of these roles.

@@ -16,7 +16,7 @@ use super::forms::{Choice, Command, Custom, Delay, Flag, Mode, Size, Text, Time}
 use super::key::{Key, key, keys};
 use super::known::KnownNames;
 use super::shape::{either, map, object, some, text, texts, words};
-use super::{calls, hunt, logs, names, node, promises, requests, roles, sql, storage};
+use super::{calls, hunt, logs, names, node, promises, requests, roles, sql, storage, upgrade};
 
 /// How long the nodes of a Maelstrom program get to agree, as in Maelstrom, and to accept writes again.
 const MAELSTROM_CONVERGES_NS: u64 = 10_000_000_000;
@@ -55,6 +55,13 @@ keys! {
 
     /// Kinds of nodes, by name. Each has the keys of a node.
     const ROLES: Key<Custom> = key("roles", Custom(|| map(object([roles::role_keys(), node::node_keys()]))));
+
+    /// The role that holds the clients' data. By default, it is the role that clients call, unless that has no `leader` and one
+    /// other role does.
+    const DATA_ROLE: Key<Custom> = key("data-role", Custom(text));
+
+    /// The version from which the store is upgraded. The gate, hunts and questions then test that upgrade.
+    const UPGRADE: Key<Custom> = key("upgrade", Custom(|| object([upgrade::upgrade_keys()])));
 
     /// How long a new cluster may take to start. A node that a step restarts gets as long, and at least 20 s.
     const STARTUP: Key<Time> = key("startup", Time);
@@ -175,6 +182,8 @@ pub(crate) fn read(
         add_default_ready(&mut store, &shared);
     }
     store.roles = parts;
+    store.data_role = roles::data_role(DATA_ROLE.take(&mut fields), root, &store.roles, out);
+    store.upgrade = UPGRADE.take(&mut fields).and_then(|entry| upgrade::read(entry, &store, out));
     refuse_mixtures(&mut fields, &store, out);
     if has_client && !shared.has_connection_line {
         refuse_sql_without_connection(root, &store, out);
@@ -307,7 +316,8 @@ fn refuse_mixtures(fields: &mut Fields<'_>, store: &Description, out: &mut Diagn
     if has_shards || !store.roles.is_empty() {
         refuse(TRACE.name, "a trace describes one Raft group, and this store has roles or shards");
     }
-    if !store.roles.is_empty() || !store.services.is_empty() || store.image.is_some() {
-        refuse(MAELSTROM.name, "a Maelstrom program has no roles, services or image");
+    if !store.roles.is_empty() || !store.services.is_empty() || store.image.is_some() || store.stop.is_some()
+    {
+        refuse(MAELSTROM.name, "a Maelstrom program has no roles, services, image or `stop`");
     }
 }

@@ -261,3 +261,38 @@ fn consistency_is_a_promise_or_a_setting_of_promises() {
         warnings("name: a\nstart: b\nmaelstrom: echo\nconsistency: linearizable").contains("has no effect")
     );
 }
+
+#[test]
+fn a_mistake_in_a_deployment_says_what_to_write() {
+    for (lines, said) in [
+        ("stop: SIGSTOP", "no signal that stops a process"),
+        ("stop: ./ctl stop", "stop: { run:"),
+        ("data-role: db", "no role"),
+        ("repair: { after: [restart, all-down], post: /go }", "a list of two repairs"),
+        ("repair: { after: restart, stop: all, run: ./go }", "does not fit `after`"),
+        ("repair: [{ after: restart, post: /a }, { after: restart, post: /b }]", "for the same case"),
+        ("upgrade: { from: { release: old } }", "release"),
+        ("settings: { release: [new, old] }\nupgrade: { from: { release: old } }", "changes no node"),
+        ("upgrade: { from: ./old, role: db }", "has no role `db`"),
+    ] {
+        let read = read_store("jar.yaml", format!("{STORE}{lines}\n").as_bytes(), Path::new("/"));
+        let problems = read.expect_err(lines).to_string();
+        assert!(problems.contains(said), "{lines}: {problems}");
+    }
+}
+
+#[test]
+fn the_data_is_in_the_only_role_with_a_leader_unless_the_file_names_one() {
+    let store = |meta: &str, lines: &str| {
+        let roles = format!(
+            "roles:\n  meta: {{ nodes: 1, port: 1, {meta} }}\n  db: {{ nodes: 2, port: 2, leader: {{ get: /who, has: me }} }}\n  proxy: {{}}\n"
+        );
+        STORE.replace("leader: { get: /who, has: me }\n", &format!("nodes: 4\n{roles}{lines}"))
+    };
+    let data_role = |text: &str| read_store("jar.yaml", text.as_bytes(), Path::new("/")).unwrap().data_role;
+    let leader = "leader: { get: /who, has: me }";
+    assert_eq!(data_role(&store("", "")).as_deref(), Some("db"));
+    assert_eq!(data_role(&store(leader, "")), None);
+    assert!(warnings(&store(leader, "")).contains("data-role: db"));
+    assert_eq!(data_role(&store(leader, "data-role: meta\n")).as_deref(), Some("meta"));
+}

@@ -190,11 +190,12 @@ fn of_roles(root: &YamlNode, store: &Description, out: &mut Diagnostics) {
     let prepared = store.roles.iter().position(|role| !role.is_backstage);
     for (index, role) in roles.iter().enumerate() {
         if Some(index) != prepared {
-            for (key, done) in [("prepare", "prepared once,"), ("repair", "repaired")] {
-                let help = format!(
-                    "a cluster is {done} at the first node that clients call. Move it to that role, where `run` can reach any node"
-                );
-                warn(role.value.entry(key), "in this role", &help, out);
+            let help = "a cluster is prepared once, at the first node that clients call. Move it to that role, where `run` can reach any node";
+            warn(role.value.entry("prepare"), "in this role", help, out);
+            let own = store.roles.get(index).filter(|own| Some(&own.name) != store.data_role.as_ref());
+            if own.is_some_and(|own| own.description.repair.is_some()) {
+                let help = "a cluster is repaired at the role that holds its data. Move it there, where `run` can reach any node";
+                warn(role.value.entry("repair"), "in this role", help, out);
             }
         }
     }

@@ -436,7 +436,7 @@ fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabular
         };
         let needs = (kind.needs)(&used.settings);
         let mut lacks = store.lacks(kind, &used.settings);
-        if needs.programs {
+        if needs.programs && store.old_version.is_none() {
             lacks.push("the programs of the suite are builds of another store".to_owned());
         }
         lacks.extend(store.loses_state(&used.fault));

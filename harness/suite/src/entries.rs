@@ -15,6 +15,7 @@ use stores::described::{Description, Keeps};
 use stores::registry::SystemBuilder;
 pub use stores::rules::{RuleBook, RuleEntry};
 use stores::system::StoreFacts;
+use stores::version::Version;
 use workloads::Workload;
 
 /// All that a suite can name.
@@ -64,6 +65,8 @@ pub struct SystemEntry {
     pub description: Option<&'static Description>,
     /// The name of that file, as suites write it.
     pub file: Option<String>,
+    /// The version from which it is upgraded, by its store file or by `--upgrade-from`.
+    pub old_version: Option<Version>,
 }
 
 #[derive(Clone)]
@@ -162,6 +165,18 @@ impl Vocabulary {
         by_file.or_else(|| self.systems.iter().find(|system| system.entry.name == name))
     }
 
+    /// Gives a store the old version that the arguments of `--upgrade-from` name.
+    pub fn upgrade_from(&mut self, store: &str, arguments: &[String]) -> Result<(), String> {
+        let failed = |why: String| format!("--upgrade-from: {why}");
+        let found = self.system(store).and_then(|entry| self.systems.element_offset(entry));
+        let entry = &mut self.systems[found.ok_or_else(|| format!("there is no store `{store}`"))?];
+        let old = Version::of_arguments(arguments).map_err(|error| failed(error.to_string()))?;
+        let old = Version { role: entry.facts.upgrade.from.role.clone(), ..old };
+        entry.mistake_in_version(&old).map(failed).map_or(Ok(()), Err)?;
+        entry.old_version = Some(old);
+        Ok(())
+    }
+
     pub fn workload(&self, name: &str) -> Option<&WorkloadEntry> {
         self.workloads.iter().find(|workload| workload.entry.name == name)
     }
@@ -187,6 +202,23 @@ impl CheckEntry {
 }
 
 impl SystemEntry {
+    /// Why its nodes cannot be started in this version, if they cannot.
+    pub(super) fn mistake_in_version(&self, version: &Version) -> Option<String> {
+        if let Some(description) = self.description {
+            return description.mistake_in_version(version);
+        }
+        let no_such = |what: &str, name: &str| format!("{} has no {what} `{name}`", self.entry.name);
+        let of_rule = |(name, value): (&String, &String)| match &self.rules {
+            Some(rules) => (rules.check)(name, value).err(),
+            None => Some(no_such("setting", name)),
+        };
+        version
+            .role
+            .as_ref()
+            .map(|role| no_such("role", role))
+            .or_else(|| version.settings.iter().find_map(of_rule))
+    }
+
     /// Why something that is judged from these events cannot be judged on this store, if it cannot.
     pub(super) fn untraced(&self, needed: EventKinds) -> Option<String> {
         let name = self.entry.name;

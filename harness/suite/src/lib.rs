@@ -51,7 +51,7 @@ pub use model::{
     BoundComparison, CheckUse, DataPlace, Expect, FaultOrder, FaultPlan, FaultStep, FaultUse, RuleUse,
     SCRIPTED, SEED, Suite, SuiteFile, SystemUse, Threshold, WHEN, WorkloadUse, without_idle_heals,
 };
-pub use programs::{ProgramUse, find as find_program};
+pub use programs::find as find_program;
 pub use question::Question;
 pub use registries::{measures, vocabulary};
 pub use schema::schema;

@@ -27,7 +27,6 @@ use super::audit::AuditUse;
 use super::claim::Claim;
 use super::diagnostics::Problems;
 use super::etcd;
-use super::programs::ProgramUse;
 use super::question::Question;
 use super::writes::WritesStep;
 
@@ -111,9 +110,9 @@ pub struct SystemUse {
     /// The store file as it was read, so that a run can be repeated after the file has changed; `None` for a built-in store.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub described: Option<Box<Description>>,
-    /// Other builds of the store, by name.
+    /// Other versions of the store, by name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub programs: BTreeMap<String, ProgramUse>,
+    pub programs: BTreeMap<String, stores::version::Version>,
     /// The nodes that run one of the `programs` from the beginning.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub program: BTreeMap<NodeId, String>,
@@ -399,10 +398,15 @@ impl SystemUse {
     /// The store, ready to be started. Inside a sandbox, its folder gets a path that no script can split.
     pub fn build(&self) -> Result<Arc<dyn System>, String> {
         let mut description = self.described.as_deref().cloned();
-        let files = self.images();
-        for (image, file) in description.iter_mut().flat_map(Description::images_mut).zip(files) {
+        for (name, file) in self.named_images() {
             // `image::unpack` reports a file that is missing.
-            image.unpacked = image::place(&file).unwrap_or_default();
+            let directory = image::place(&file).unwrap_or_default();
+            let stop_signal =
+                image::stop_signal(&directory).and_then(|name| util::signals::stop_signal_named(&name));
+            let unpacked = stores::described::UnpackedImage { directory, stop_signal };
+            description
+                .iter_mut()
+                .for_each(|store| drop(store.unpacked_images.insert(name.clone(), unpacked.clone())));
         }
         if let Some(Description { folder, .. }) = &mut description {
             *folder = cluster::path_alias::folder(folder)
@@ -435,10 +439,19 @@ impl SystemUse {
             .map_or(&[], |kind| kind.settings)
     }
 
-    /// The files of the store's images.
+    /// The files of the store's images, in all of its versions.
     pub fn images(&self) -> Vec<PathBuf> {
-        let chosen: Vec<(String, String)> = self.options().rules;
-        self.described.as_deref().map(|description| description.image_files(&chosen)).unwrap_or_default()
+        self.named_images().into_iter().map(|(_, file)| file).collect()
+    }
+
+    fn named_images(&self) -> Vec<(String, PathBuf)> {
+        let Some(store) = self.described.as_deref() else { return Vec::new() };
+        let others = self.programs.values().map(|version| self.in_version(version).options());
+        [self.options()]
+            .into_iter()
+            .chain(others)
+            .flat_map(|options| store.image_files(&options.rules))
+            .collect()
     }
 
     /// Writes the files of a store that comes with raftcheck to its folder.

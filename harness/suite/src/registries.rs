@@ -62,6 +62,7 @@ fn system(kind: &SystemKind) -> Option<SystemEntry> {
         quiesce: kind.recovery,
         build: kind.build,
         description: None,
+        old_version: None,
         file: None,
     })
 }
@@ -82,8 +83,11 @@ fn described(description: Description) -> Option<SystemEntry> {
         return Some(entry.clone());
     }
     let description: &'static Description = Box::leak(Box::new(description));
-    let entry =
-        SystemEntry { description: Some(description), ..system(&stores::described::kind(description))? };
+    let entry = SystemEntry {
+        description: Some(description),
+        old_version: description.old_version(),
+        ..system(&stores::described::kind(description))?
+    };
     known.push(entry.clone());
     Some(entry)
 }

@@ -282,11 +282,12 @@ fn system(system: &SystemEntry) -> Value {
         duration("The shortest time until TCP sends a lost segment again.", Some("200ms")),
     );
     let program = json!({
-        "description": "An executable, with the command that gets it.", "type": "object",
-        "properties": { "path": text(), "get": text() }, "required": ["path"], "additionalProperties": false,
+        "description": "The settings or the program in which a version differs, with the command that gets it.", "type": "object",
+        "additionalProperties": false,
+        "properties": { "path": text(), "get": text(), "role": text(), "settings": { "type": "object", "additionalProperties": text() } },
     });
     let programs = json!({
-        "description": "Other builds of the store, by name, each the path of an executable.",
+        "description": "Other versions of the store, by name. A text is the path of a program.",
         "type": "object", "additionalProperties": { "anyOf": [text(), program] },
     });
     properties.insert("programs".to_owned(), programs);

@@ -10,7 +10,8 @@ impl SystemUse {
     /// The variables that the settings in force refer to, also by their defaults.
     pub fn referenced_variables(&self) -> BTreeSet<String> {
         let settings = self.described.iter().flat_map(|store| &store.settings);
-        let values = settings.filter_map(|setting| self.chosen(&setting.name).or(setting.values.first()));
+        let values = settings.filter_map(|setting| self.setting(&setting.name));
+        let values = values.chain(self.programs.values().flat_map(|version| version.settings.values()));
         values.flat_map(|value| environment::referenced(value)).map(str::to_owned).collect()
     }
 
@@ -22,6 +23,13 @@ impl SystemUse {
             Some(format!("{name}={chosen}"))
         };
         sets.iter().map(|set| applied(set).unwrap_or_else(|| set.clone())).collect()
+    }
+
+    /// The value of a setting of a store file, also if it is the default.
+    pub(crate) fn setting(&self, name: &str) -> Option<&String> {
+        let default =
+            || self.described.as_ref()?.settings.iter().find(|setting| setting.name == name)?.values.first();
+        self.chosen(name).or_else(default)
     }
 
     fn chosen(&self, setting: &str) -> Option<&String> {

@@ -67,13 +67,8 @@ pub fn system(system: &SystemUse, store: &str) -> Vec<String> {
         lines.extend((!rules.is_empty()).then(|| format!("rules: {}", map(rules))));
     }
     if !system.programs.is_empty() {
-        lines.push(format!(
-            "programs: {}",
-            map(system
-                .programs
-                .iter()
-                .map(|(name, program)| format!("{name}: {}", word(&program.path.to_string_lossy()))))
-        ));
+        let programs = system.programs.iter().map(|(name, other)| format!("{name}: {}", version(other)));
+        lines.push(format!("programs: {}", map(programs)));
     }
     if !system.program.is_empty() {
         lines.push(format!(
@@ -82,6 +77,16 @@ pub fn system(system: &SystemUse, store: &str) -> Vec<String> {
         ));
     }
     lines
+}
+
+fn version(version: &stores::version::Version) -> String {
+    let path = version.path.as_ref().map(|path| word(&path.to_string_lossy()));
+    let settings = version.settings.iter().map(|(name, value)| format!("{name}: {}", word(value)));
+    let settings = (!version.settings.is_empty()).then(|| map(settings));
+    match [("path", path), ("settings", settings), ("role", version.role.as_deref().map(word))] {
+        [(_, Some(path)), (_, None), (_, None)] => path,
+        all => map(all.into_iter().filter_map(|(key, value)| Some(format!("{key}: {}", value?)))),
+    }
 }
 
 /// The section `faults:` of a plan of steps. It is empty if only waits are left.

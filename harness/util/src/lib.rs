@@ -10,6 +10,7 @@ pub mod json_records;
 pub mod output_folder;
 pub mod printable;
 pub mod shell;
+pub mod signals;
 pub mod stderr;
 pub mod stdout;
 pub mod suggest;

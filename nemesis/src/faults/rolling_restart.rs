@@ -31,7 +31,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "how",
             kind: SettingType::Word(&["kill", "stop", "pause"]),
             default: Some("stop"),
-            doc: "Whether nodes are killed, stopped with SIGTERM, or paused.",
+            doc: "Whether nodes are killed, stopped gracefully, or paused.",
         },
         Setting {
             name: "out",

@@ -1,4 +1,4 @@
-//! Asks nodes to exit with SIGTERM, waits until they have, and starts them again when the fault ends.
+//! Asks nodes to exit, waits until they have, and starts them again when the fault ends.
 //!
 //! ```yaml
 //! - stop: { target: any, for: 2s..5s, grace: 5s }
@@ -6,8 +6,8 @@
 //!
 //! This is the shutdown of a service manager, so any exit code is fine. With `then: kill`, a node that is still running after
 //! `grace` gets SIGKILL, as from systemd or Kubernetes. Otherwise the fault is indeterminate, and the node is restarted if it exits
-//! later, for which the final healing waits up to 30 s. Each process of the node gets the signal. Those that outlive the
-//! first process are killed when `grace` is over.
+//! later, for which the final healing waits up to 30 s. Each process of the node gets SIGTERM, unless the store file
+//! [says otherwise](store-clusters.md#stopping-a-node). Those that outlive the first process are killed when `grace` is over.
 //!
 //! You see that the nodes exited by themselves, or which ones were killed.
 
@@ -19,6 +19,7 @@ use vocabulary::params::Params;
 
 use crate::description::{FaultClass, FaultTraits, Overrides, Silence};
 use crate::fault::{Fault, FaultKind, Injection, TargetChoice};
+use crate::moves::stop_methods;
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{FOR, GRACE, LIMIT, TARGET, THEN};
 use crate::snapshot::ClusterSnapshot;
@@ -27,7 +28,7 @@ use crate::target::restarts::GracePeriod;
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "stop",
-    summary: "Stops nodes with SIGTERM and starts them again at the end.",
+    summary: "Stops nodes gracefully and starts them again at the end.",
     source: include_str!("stop.rs"),
     settings: &[TARGET, FOR, LIMIT, GRACE, THEN],
     needs: Selector::needs,
@@ -68,12 +69,13 @@ impl Fault for Stop {
 }
 
 async fn stop(nodes: &[NodeId], grace: GracePeriod, control: &dyn ClusterControl) -> Injection {
+    let method = stop_methods(nodes, control);
     match grace.stop(nodes, control).await {
         Ok(killed) if killed.is_empty() => {
-            Injection::installed(format!("{} exited after SIGTERM", list(nodes)))
+            Injection::installed(format!("{} exited after {method}", list(nodes)))
         }
         Ok(killed) => Injection::installed(format!(
-            "{} got SIGTERM, and {} had to be killed after the grace period",
+            "{} got {method}, and {} had to be killed after the grace period",
             list(nodes),
             list(&killed)
         )),

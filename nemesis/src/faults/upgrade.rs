@@ -1,12 +1,12 @@
-//! Kills nodes and starts them with another build of the store. When the fault ends, they are restarted with their old build.
+//! Kills nodes and starts them with another version of the store. When the fault ends, they are restarted with their earlier one.
 //!
 //! ```yaml
 //! - upgrade: { target: any, for: 2s..5s }
 //! ```
 //!
 //! Nodes of two releases then run together, on each other's data. `programs` in `system` [names the
-//! builds](suites.md#several-builds-of-the-store). Each node changes to a random other one, so this is a downgrade for some.
-//! With `back: false` they change to the store's own build and keep it, as in a rolling upgrade.
+//! versions](suites.md#several-versions-of-the-store). Each node changes to a random other one, so this is a downgrade for some.
+//! With `back: false` they change to the store's own version and keep it, as in a rolling upgrade.
 //!
 //! You see the old and the new program, and that the nodes answered. A node that refused shows its error.
 
@@ -26,7 +26,7 @@ use crate::target::restarts::{Reconfigured, Replaced};
 
 pub(crate) const KIND: FaultKind = FaultKind {
     name: "upgrade",
-    summary: "Restarts nodes with another build of the store, and with their old build at the end.",
+    summary: "Restarts nodes with another version of the store, and with their earlier one at the end.",
     source: include_str!("upgrade.rs"),
     settings: &[
         TARGET,
@@ -34,7 +34,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "back",
             kind: SettingType::Flag,
             default: Some("true"),
-            doc: "Whether the nodes get their old build again when the fault ends.",
+            doc: "Whether the nodes get their earlier version again when the fault ends.",
         },
         FOR,
         LIMIT,
@@ -72,17 +72,21 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
 
 impl Fault for Upgrade {
     fn choose(&self, snapshot: &ClusterSnapshot, rng: &mut dyn Rng) -> TargetChoice {
-        if snapshot.programs.len() < 2 {
-            return TargetChoice::Skipped("the suite names no other program".to_owned());
+        let mut programs = Vec::from_iter(snapshot.nodes.iter().flat_map(|node| &node.programs).cloned());
+        programs.sort_by_key(|program| (program != OWN, program.clone()));
+        programs.dedup();
+        if programs.len() < 2 {
+            return TargetChoice::Skipped("the suite names no other version of these nodes".to_owned());
         }
-        let mut programs = snapshot.programs.clone();
         programs.retain(|program| !self.stays || program == OWN);
         programs.shuffle(rng);
         let choice = choose_within(self.selector, self.limit, snapshot, rng, |nodes| {
             let chosen = snapshot.nodes.iter().filter(|node| nodes.contains(&node.id));
-            let before: Vec<(NodeId, String)> = chosen.map(|node| (node.id, node.program.clone())).collect();
+            let before = Vec::from_iter(chosen.clone().map(|node| (node.id, node.program.clone())));
             // Another one for at least one of them.
-            let is_other = |program: &&String| before.iter().any(|(_, runs)| runs != *program);
+            let is_other = |program: &&String| {
+                chosen.clone().any(|node| node.program != **program && node.programs.contains(program))
+            };
             let by = programs.iter().find(is_other).cloned().unwrap_or_else(|| OWN.to_owned());
             let program = Some(Replaced { by, before, stays: self.stays });
             Target::Reconfigured(Reconfigured { nodes, rules: Vec::new(), before: Vec::new(), program })

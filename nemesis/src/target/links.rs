@@ -41,6 +41,18 @@ impl Links for &dyn ClusterControl {
 }
 
 impl Cut {
+    /// Gives the links of these proxies the rules that those of the clients have.
+    pub(crate) fn with_clients_at(mut self, proxies: &[NodeId]) -> Self {
+        let of_clients = |link: &Link| link.from == Endpoint::Clients || link.to == Endpoint::Clients;
+        for (link, rule) in Vec::from_iter(self.rules.iter().copied().filter(|(link, _)| of_clients(link))) {
+            for &proxy in proxies {
+                let moved = |end| if end == Endpoint::Clients { Endpoint::Node(proxy) } else { end };
+                self.rules.push((Link { from: moved(link.from), to: moved(link.to) }, rule));
+            }
+        }
+        self
+    }
+
     /// Puts the rules on the links, and checks that they are in force.
     pub(crate) fn apply(&self, links: &dyn Links) -> Injection {
         let effective = match links.set(&self.rules) {

@@ -14,7 +14,7 @@ use tokio::time::sleep;
 use vocabulary::params::Params;
 
 use super::family::{Before, Family, Undoing};
-use crate::moves::{AfterExit, all_in, bring_back, signal_all, still_in, terminate};
+use crate::moves::{AfterExit, all_in, bring_back, signal_all, still_in, stop_methods, terminate};
 use crate::outcome::{Effect, Injection, NotUndone, Undone};
 use crate::settings;
 
@@ -71,9 +71,10 @@ impl GracePeriod {
         let running = terminate(nodes, self.length, control).await?;
         if !running.is_empty() && !self.ends_with_kill {
             let why = format!(
-                "{} did not exit within the `grace` of {:?} after SIGTERM. Give the fault a longer `grace`, or `then: kill`",
+                "{} did not exit within the `grace` of {:?} after {}. Give the fault a longer `grace`, or `then: kill`",
                 list(&running),
-                self.length
+                self.length,
+                stop_methods(&running, control)
             );
             return Err(Injection::Indeterminate(why));
         }

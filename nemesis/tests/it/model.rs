@@ -357,7 +357,7 @@ impl ClusterControl for Model {
         self.state().programs.get(&node).cloned().unwrap_or_else(|| OWN.to_owned())
     }
 
-    fn programs(&self) -> Vec<String> {
+    fn programs(&self, _: NodeId) -> Vec<String> {
         vec![OWN.to_owned(), "old".to_owned()]
     }
 

@@ -190,7 +190,7 @@ fn places_of_any(phrases: &str, text: &[&str]) -> Vec<Range<usize>> {
 }
 
 /// Where a phrase stands among the stems of a text.
-fn places(phrase: &str, text: &[&str]) -> Vec<Range<usize>> {
+pub(super) fn places(phrase: &str, text: &[&str]) -> Vec<Range<usize>> {
     let phrase = words(phrase);
     let phrase: Vec<&str> = phrase.iter().map(|word| stem(word)).collect();
     let starts = (0..text.len()).filter(|at| !phrase.is_empty() && text[*at..].starts_with(&phrase));

@@ -8,6 +8,7 @@ mod cues;
 mod index;
 mod share;
 mod store;
+mod store_role;
 mod terms;
 mod wording;
 
@@ -22,6 +23,8 @@ pub use index::Heading;
 use index::{Ranking, Scored};
 pub use share::Share;
 pub use store::StoreCatalogue;
+pub use store_role::RoleFault;
+pub(super) use store_role::fault_of_role;
 pub use terms::is_chinese;
 pub use wording::Wording;
 

@@ -34,14 +34,14 @@ pub struct Wording<'c> {
 }
 
 /// A word for a node.
-struct Noun {
-    role: Option<TargetRole>,
-    place: Range<usize>,
+pub(super) struct Noun {
+    pub(super) role: Option<TargetRole>,
+    pub(super) place: Range<usize>,
 }
 
 /// The words of a text, and the positions of those of each clause.
-struct Clauses {
-    words: Vec<String>,
+pub(super) struct Clauses {
+    pub(super) words: Vec<String>,
     places: Vec<Range<usize>>,
 }
 
@@ -87,7 +87,7 @@ impl<'c> Wording<'c> {
 }
 
 impl Clauses {
-    fn new(text: &str) -> Self {
+    pub(super) fn new(text: &str) -> Self {
         let (mut all, mut starts) = (Vec::new(), Vec::new());
         for piece in text.split(PUNCTUATION) {
             for (at, word) in words(piece).into_iter().enumerate() {
@@ -117,7 +117,7 @@ impl Clauses {
 }
 
 /// The roles, and the other words for nodes that do not belong to a role.
-fn nouns(mentions: &[Mention<'_>], clauses: &Clauses) -> Vec<Noun> {
+pub(super) fn nouns(mentions: &[Mention<'_>], clauses: &Clauses) -> Vec<Noun> {
     let noun = |mention: &Mention<'_>| {
         let role = match mention.meaning {
             "leader" => Some(TargetRole::Leader),
@@ -141,7 +141,7 @@ fn nouns(mentions: &[Mention<'_>], clauses: &Clauses) -> Vec<Noun> {
 }
 
 /// The noun of a fault's clause that the fault hits. One before the fault is preferred, because it is usually the subject.
-fn nearest<'n>(nouns: &'n [Noun], fault: &Mention<'_>, clauses: &Clauses) -> Option<&'n Noun> {
+pub(super) fn nearest<'n>(nouns: &'n [Noun], fault: &Mention<'_>, clauses: &Clauses) -> Option<&'n Noun> {
     let clause = clauses.around(fault.place.start);
     // In "the leader answered but died before a follower knew", the subject is that of the clause before.
     if fault.place.start == clause.start + 1 && OTHER_CONJUNCTIONS.contains(&&*clauses.words[clause.start]) {
@@ -162,12 +162,22 @@ fn nearest<'n>(nouns: &'n [Noun], fault: &Mention<'_>, clauses: &Clauses) -> Opt
 fn with_leader(victim: &Noun, nouns: &[Noun], faults: &[&Mention<'_>], words: &[String]) -> Option<u32> {
     let role = victim.role?;
     nouns.iter().filter(|other| other.role.is_some_and(|other| other != role)).find_map(|other| {
-        let gap = victim.place.end.min(other.place.end)..victim.place.start.max(other.place.start);
-        let is_joined = gap.len() <= GAP_MAX
-            && gap.clone().any(|at| AND.contains(&words[at].as_str()))
-            && !faults.iter().any(|fault| gap.contains(&fault.place.start));
-        is_joined.then(|| gap.filter_map(|at| count(words, at)).next().unwrap_or(1).saturating_add(1))
+        let count = || gap(victim, other).find_map(|at| count(words, at)).unwrap_or(1).saturating_add(1);
+        are_joined(victim, other, faults, words).then(count)
     })
+}
+
+/// The positions of the words between two nouns.
+fn gap(one: &Noun, other: &Noun) -> Range<usize> {
+    one.place.end.min(other.place.end)..one.place.start.max(other.place.start)
+}
+
+/// Whether a fault hits both nouns, as in "the leader and a follower crash".
+pub(super) fn are_joined(one: &Noun, other: &Noun, faults: &[&Mention<'_>], words: &[String]) -> bool {
+    let gap = gap(one, other);
+    gap.len() <= GAP_MAX
+        && gap.clone().any(|at| AND.contains(&words[at].as_str()))
+        && !faults.iter().any(|fault| gap.contains(&fault.place.start))
 }
 
 /// In "we have three nodes, and the leader crashes", the count is the size of the cluster.

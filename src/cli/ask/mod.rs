@@ -47,6 +47,9 @@ pub(super) struct Args {
     /// Replace a setting of that store
     #[arg(long, value_name = "NAME=VALUE", conflicts_with = "results")]
     set: Vec<String>,
+    /// The old version of that store, for a question about an upgrade. Name its program, or each setting in which it differs
+    #[arg(long, value_name = "PROGRAM|NAME=VALUE", conflicts_with = "results")]
+    upgrade_from: Vec<String>,
     /// The number of nodes of that store
     #[arg(long, value_name = "N", conflicts_with = "results")]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=suite::NODES_MAX as i64))]
@@ -116,6 +119,7 @@ impl Args {
         let mut command = format!("raftcheck ask {what}");
         command.extend(self.store.iter().map(|store| format!(" --store {}", shell::path(store))));
         command.push_str(&self.cluster_options());
+        command.extend(self.upgrade_from.iter().map(|old| format!(" --upgrade-from {}", shell::quote(old))));
         command.extend(
             self.outage_limit
                 .map(|limit| format!(" --outage-limit {}", answers::profile::limit::text(limit))),
@@ -132,7 +136,11 @@ impl Args {
     /// Whether the options ask to measure a store as a black box. Without `--store`, the settings, the size
     /// and the outage limit apply to the bundled node.
     fn names_store(&self) -> bool {
-        self.store.is_some() || !self.set.is_empty() || self.nodes.is_some() || self.outage_limit.is_some()
+        self.store.is_some()
+            || !self.set.is_empty()
+            || !self.upgrade_from.is_empty()
+            || self.nodes.is_some()
+            || self.outage_limit.is_some()
     }
 }
 

@@ -56,7 +56,7 @@ pub(super) const PAGES: [Page; 4] = [
     Page {
         command: "ask",
         sections: &[
-            ("On your own store", &["store", "set", "nodes", "outage-limit"]),
+            ("On your own store", &["store", "set", "upgrade-from", "nodes", "outage-limit"]),
             ("Finding a question", &["browse", "list", "all", "group", "cell"]),
             ("The runs", &["runs", "seed", "jobs", "dry-run"]),
             ("Output", &["lang", "format", "out", "results", "help"]),

@@ -66,9 +66,9 @@ pub(super) struct Args {
     /// Let each episode draw these settings of the store
     #[arg(long, value_name = "SETTING", value_delimiter = ',')]
     vary: Vec<String>,
-    /// Begin each episode with this older program of the store, and upgrade the nodes one by one
-    #[arg(long, value_name = "PROGRAM")]
-    upgrade_from: Option<PathBuf>,
+    /// Begin each episode with an older version of the store, and upgrade the nodes one by one. Name its program, or each setting in which it differs
+    #[arg(long, value_name = "PROGRAM|NAME=VALUE")]
+    upgrade_from: Vec<String>,
     /// Replace a setting of the store, or a protocol rule of the bundled node
     #[arg(long, value_name = "NAME=VALUE")]
     set: Vec<String>,
@@ -265,8 +265,8 @@ fn configured_subject(args: &Args) -> Result<(Subject, Wanted), Failure> {
     subject.include(&args.with)?;
     subject.fails_on_leaks = args.fail_on_leaks;
     subject.vary(&args.vary)?;
-    if let Some(program) = &args.upgrade_from {
-        subject.upgrade_from(program)?;
+    if !args.upgrade_from.is_empty() {
+        subject.upgrade_from(&args.upgrade_from)?;
     }
     Ok((subject, wanted))
 }
@@ -283,7 +283,7 @@ fn search(
     let key = &own.name();
     let accepted = args.keep_going.then(|| accepted(own, &args.common.out)).transpose()?;
     let kept = kept(args, own, accepted.as_ref(), &mut left_out)?;
-    let pool = args.common.pool(subject.suite())?;
+    let pool = args.common.pool(&subject.suite_with_all_versions())?;
     let capacity = Capacity::from_host(pool.jobs, args.common.jobs.is_some());
     let (limit, jobs) = (units::duration_text(args.limit.as_nanos() as u64), capacity.most);
     let clusters = counted(jobs as u64, "clusters");

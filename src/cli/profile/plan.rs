@@ -42,7 +42,25 @@ impl Request {
             skipped: args.skip.clone(),
             columns: args.column.clone(),
         };
+        let outage_limit_ms = outage_limit_ms(args, &file, baseline);
         let mut rows = answers::rows()?;
+        let mut columns = Vec::new();
+        for plan in columns_of(args, file.columns)? {
+            if selection.has_column(&plan.title) {
+                let subject =
+                    crate::cli::ask::subject(Some(&plan.store), &plan.sets, plan.nodes.or(args.nodes))?;
+                let subject = Subject { outage_limit_ms, ..subject };
+                let new = Vec::from_iter(
+                    subject
+                        .role_rows()?
+                        .into_iter()
+                        .filter(|row| rows.iter().all(|known| known.id() != row.id())),
+                );
+                rows.extend(new);
+                columns.push(TitledSubject { title: plan.title, label: plan.label, subject });
+            }
+        }
+        rows.sort_by_key(|row| row.topic);
         selection.check(&rows)?;
         if let Some(baseline) = baseline
             && selection.has_all_rows()
@@ -52,16 +70,6 @@ impl Request {
         rows.retain(|row| selection.has_row(&row.id()));
         if rows.is_empty() {
             return Err(Failure::usage("no question is left to ask. Check --question and --skip"));
-        }
-        let outage_limit_ms = outage_limit_ms(args, &file, baseline);
-        let mut columns = Vec::new();
-        for plan in columns_of(args, file.columns)? {
-            if selection.has_column(&plan.title) {
-                let subject =
-                    crate::cli::ask::subject(Some(&plan.store), &plan.sets, plan.nodes.or(args.nodes))?;
-                let subject = Subject { outage_limit_ms, ..subject };
-                columns.push(TitledSubject { title: plan.title, label: plan.label, subject });
-            }
         }
         let notes = args.notes.as_deref().or(file.notes.as_deref()).map(Note::read_all).transpose()?;
         Ok(Self { title: file.title, notes, selection, outage_limit_ms, rows, columns })

@@ -36,7 +36,7 @@ fn is_measurable_scenario(args: &Args, loaded: &LoadedSuite) -> bool {
     let store = loaded.suite.system.facts();
     args.store.is_some()
         && store.may_be_slow
-        && store.serving(loaded.suite.system.nodes).len() > 1
+        && store.replicas(loaded.suite.system.nodes).len() > 1
         && store.events.visible().has_all(EventKinds::of(&[EventKind::Role]))
         && scenario::is_scenario(loaded.text.as_bytes())
 }

@@ -43,6 +43,15 @@ pub(super) fn report(
     add_suites(&mut report, &own, &store);
     add_functions(&mut report, args, &own, &store);
     add_other_faults(&mut report, &store);
+    if own.iter().all(|loaded| loaded.word != optional::UPGRADE) {
+        report.add_gap("an upgrade", judge::NotTested::NoOldVersion.why());
+    }
+    for role in store.roles.iter().filter(|role| !role.holds_data()) {
+        report.add_gap(
+            format!("the loss of the role `{}`", role.name),
+            format!("`raftcheck ask role-{}` tests this", role.name),
+        );
+    }
     report
 }
 

@@ -1,7 +1,9 @@
-//! The suites that the gate adds as far as the store file makes them possible: a power failure, and restarts under each further workload.
+//! The suites that the gate adds as far as the store file makes them possible: a power failure, restarts under each further workload,
+//! and the upgrade.
 
 use std::collections::BTreeSet;
 
+use suite::scenario::{self, Case, ScenarioSource};
 use suite::{Replaced, Suite, Vocabulary};
 use util::exit::Failure;
 
@@ -10,6 +12,8 @@ use super::{Args, load};
 use crate::cli::{builtin_suites, stores};
 
 pub(super) const POWER_FAILURES: &str = "disk";
+/// The portable scenario of an upgrade.
+pub(in crate::cli) const UPGRADE: &str = "rolling-upgrade";
 /// A restart shows whether each kind of data is in the log and in the snapshots.
 const FOR_WORKLOADS: &str = "restart";
 /// These suites are half as long as the others.
@@ -36,7 +40,34 @@ pub(super) fn suites(args: &Args, named: &[LoadedSuite]) -> Result<Vec<LoadedSui
             added.push(loaded);
         }
     }
+    added.extend(upgrades(args, &store_name, &vocabulary)?);
     Ok(added)
+}
+
+/// The cells of the question about an upgrade, if the store file names an old version.
+fn upgrades(args: &Args, store: &str, vocabulary: &Vocabulary) -> Result<Vec<LoadedSuite>, Failure> {
+    if vocabulary.system(store).is_none_or(|store| store.old_version.is_none()) {
+        return Ok(Vec::new());
+    }
+    let replaced =
+        Replaced { workload: args.workload.as_deref(), nodes: args.nodes, ..Replaced::store(store) };
+    let loaded = |row: answers::Row| {
+        let source = ScenarioSource {
+            file: UPGRADE,
+            bytes: row.text.as_bytes(),
+            cell: &row.situation.cell,
+            case: Case::Worst,
+        };
+        Some(LoadedSuite {
+            file: UPGRADE.to_owned(),
+            word: UPGRADE.to_owned(),
+            text: row.text.into(),
+            suite: scenario::fit(replaced, source, &args.set, vocabulary).ok()?.suite,
+            is_found: false,
+            part: GatePart::Optional(load::options(args.nodes, None, args.workload.as_deref())),
+        })
+    };
+    Ok(answers::rows()?.into_iter().filter(|row| row.question == UPGRADE).filter_map(loaded).collect())
 }
 
 /// The functions that the clients of a suite call.

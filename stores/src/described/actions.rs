@@ -16,11 +16,12 @@ use super::probe::{ProbeError, says_yes};
 use super::program::NoAnswer;
 use super::sql;
 use super::store_answer::StoreAnswer;
-use super::{Action, CallStep, KnownAction, RequestTemplate, Transport};
+use super::{Action, CallStep, KnownAction, RequestTemplate, Stop, Transport};
 use crate::action::{ActionCall, Asked};
 use crate::error::ControlError;
 use crate::ids::NodeId;
 use crate::order::{MemberChange, MemberRole, Order};
+use crate::repair::NodeRepairCause;
 use crate::system::{NodeSpec, System};
 use crate::view::Role;
 
@@ -114,6 +115,24 @@ impl Described {
         let repair =
             repair.ok_or_else(|| ControlError::Unsupported(format!("{} has no `repair`", node.id)))?;
         self.perform(repair, node.id, node.id, node, false).await
+    }
+
+    pub(super) async fn repair_node_at(
+        &self,
+        node: &NodeSpec,
+        cause: NodeRepairCause,
+    ) -> Result<String, ControlError> {
+        let repair = self.description.of(node.id).node_repairs.iter().find(|repair| repair.after == cause);
+        let repair =
+            repair.ok_or_else(|| ControlError::Unsupported(format!("{} has no such `repair`", node.id)))?;
+        self.perform(&repair.action, node.id, node.id, node, false).await
+    }
+
+    pub(super) async fn stop_at(&self, node: &NodeSpec) -> Result<String, ControlError> {
+        let Some(Stop::Request(action)) = &self.description.of(node.id).stop else {
+            return Err(ControlError::Unsupported(format!("{} is stopped by a signal", node.id)));
+        };
+        self.perform(action, node.id, node.id, node, false).await
     }
 
     pub(super) async fn rank_at(&self, node: &NodeSpec) -> Result<i64, ControlError> {

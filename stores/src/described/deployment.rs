@@ -4,10 +4,11 @@ use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
 
-use super::Description;
-use super::fill::{Escaping, fill};
+use super::fill::{Escaping, PlaceholderValues, fill};
+use super::{Action, Description};
 use crate::ids::NodeId;
 use crate::roles::place_of;
+use crate::stop::StopSignal;
 
 /// One kind of node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,9 +58,28 @@ pub struct Image {
     pub file: String,
     /// A name or a number, in the place of the image's own user.
     pub user: String,
-    /// The directory in which the image is unpacked. The caller sets it before building the store.
-    #[serde(skip)]
-    pub unpacked: PathBuf,
+}
+
+impl Image {
+    /// Its file under these settings, with `{folder}` left in it.
+    pub(super) fn name(&self, settings: &PlaceholderValues) -> String {
+        fill(&self.file, settings, Escaping::Plain)
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct UnpackedImage {
+    pub directory: PathBuf,
+    /// Its `STOPSIGNAL`.
+    pub stop_signal: Option<i32>,
+}
+
+/// `stop` of a store file.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Stop {
+    Signal(StopSignal),
+    Request(Box<Action>),
 }
 
 impl Description {
@@ -82,17 +102,23 @@ impl Description {
         self.roles.iter().rfind(|role| !role.is_backstage).map_or(self, |role| &role.description)
     }
 
+    /// The description of the nodes that hold the clients' data.
+    pub(super) fn data(&self) -> &Description {
+        let named = self.roles.iter().find(|role| Some(&role.name) == self.data_role.as_ref());
+        named.map_or(self.front(), |role| &role.description)
+    }
+
+    /// Whether clients reach the role that holds the data only through another one.
+    pub fn has_proxy(&self) -> bool {
+        self.roles.iter().any(|role| role.is_backstage && Some(&role.name) == self.data_role.as_ref())
+    }
+
     pub(super) fn role_name(&self, node: NodeId) -> &str {
         self.role_of(node).map_or("", |role| &role.name)
     }
 
-    /// The images of all kinds of nodes.
-    pub fn images_mut(&mut self) -> impl Iterator<Item = &mut Image> {
-        self.image.iter_mut().chain(self.roles.iter_mut().flat_map(|role| &mut role.description.image))
-    }
-
-    /// The files of [`Self::images_mut`], with these settings.
-    pub fn image_files(&self, chosen: &[(String, String)]) -> Vec<PathBuf> {
+    /// The name and the file of the image of each kind of node, with these settings.
+    pub fn image_files(&self, chosen: &[(String, String)]) -> Vec<(String, PathBuf)> {
         let defaults = self
             .settings
             .iter()
@@ -100,12 +126,10 @@ impl Description {
         let values = defaults
             .chain(chosen.iter().cloned())
             .map(|(name, value)| (name, crate::environment::expand(&value).into_owned()))
-            .chain([("folder".to_owned(), self.folder.display().to_string())])
             .collect();
-        self.parts()
-            .flat_map(|part| &part.image)
-            .map(|image| self.folder.join(fill(&image.file, &values, Escaping::Plain)))
-            .collect()
+        let folder = [("folder".to_owned(), self.folder.display().to_string())].into();
+        let names = self.parts().flat_map(|part| &part.image).map(|image| image.name(&values));
+        names.map(|name| (name.clone(), self.folder.join(fill(&name, &folder, Escaping::Plain)))).collect()
     }
 
     /// The commands of all programs of a node.

@@ -9,6 +9,7 @@ use crate::action::{ActionFacts, Rejoin};
 use crate::facts::{Addressing, LeaderQuestion, Speaker, StoreFacts, ToldEvents};
 use crate::intern::Lists;
 use crate::order::OrderKind;
+use crate::repair::NodeRepairFacts;
 use crate::roles::{FromCommands, JudgedStatus, RoleFacts};
 use crate::search::SearchProfile;
 use crate::view::ViewField;
@@ -91,7 +92,7 @@ impl Description {
 
     fn events(&self) -> ToldEvents {
         let traced = Vec::from_iter(self.trace.iter().filter_map(|name| EventKind::named(name)));
-        ToldEvents::new(EventKinds::of(&traced), self.front().leader.is_some())
+        ToldEvents::new(EventKinds::of(&traced), self.data().leader.is_some())
     }
 
     fn all_role_facts(&self) -> Vec<RoleFacts> {
@@ -99,6 +100,8 @@ impl Description {
             name: role.name.clone(),
             nodes: role.nodes,
             is_backstage: role.is_backstage,
+            is_proxy: self.has_proxy() && !role.is_backstage,
+            is_behind_proxy: role.is_backstage && Some(&role.name) == self.data_role.as_ref(),
             ..role.description.role_facts()
         });
         named.chain(self.roles.is_empty().then(|| self.role_facts())).collect()
@@ -136,6 +139,12 @@ impl Description {
             actions: own.map(facts).collect(),
             rejoin: self.rejoin(),
             storage: self.storage.clone(),
+            node_repairs: Vec::from_iter(
+                self.node_repairs
+                    .iter()
+                    .map(|repair| NodeRepairFacts { cause: repair.after, stops_node: repair.stops_node }),
+            ),
+            has_repair: self.repair.is_some(),
             ..RoleFacts::default()
         }
     }
@@ -143,11 +152,14 @@ impl Description {
     pub(super) fn facts(&self) -> StoreFacts {
         static ORDERS: Lists<OrderKind> = Lists::new();
         let stated = |ns: u64| Some(ns).filter(|ns| *ns > 0);
+        let repaired = [self.data(), self.front()].into_iter().find(|part| part.repair.is_some());
         let facts = StoreFacts {
             has_store_file: true,
             ops: crate::intern::texts(self.client.calls.iter().map(|call| call.op.as_str())),
             events: self.events(),
-            reports_leader: self.front().leader.is_some(),
+            reports_leader: self.data().leader.is_some(),
+            states_data_role: self.data_role.is_some(),
+            upgrade: self.upgrade.clone().unwrap_or_default(),
             orders: ORDERS.keep(self.parts().flat_map(Description::orders).collect()),
             has_start_options: !self.settings.is_empty(),
             takes_members_back: self.parts().any(|part| part.rejoin().is_some()),
@@ -157,7 +169,7 @@ impl Description {
                 None => Speaker::Program,
             },
             stated_port: Some(self.front().client.port),
-            leader_question: self.front().leader.as_ref().map(|probe| LeaderQuestion {
+            leader_question: self.data().leader.as_ref().map(|probe| LeaderQuestion {
                 is_command: matches!(probe.request.how, Transport::Run(_)),
                 term: probe.term.clone(),
             }),
@@ -179,13 +191,8 @@ impl Description {
             failover_ns: stated(self.failover_ns),
             recovery: stated(self.recovery_ns).map(Duration::from_nanos),
             has_membership: self.parts().any(|part| part.membership.is_some()),
-            has_repair: self.front().repair.is_some(),
-            repair: self
-                .front()
-                .repair
-                .as_ref()
-                .map(|_| self.front().repair_procedure.facts())
-                .unwrap_or_default(),
+            has_repair: repaired.is_some(),
+            repair: repaired.map(|part| part.repair_procedure.facts()).unwrap_or_default(),
             exercise: self.maelstrom,
             node_names: if self.maelstrom.is_some() { self.first_node.note() } else { None },
             has_registers: self.has("write") && self.has("read"),
@@ -197,7 +204,7 @@ impl Description {
             reported_checks: vec!["assertions"],
             starts_by_rules_only: true,
             addressing: self.addressing(),
-            storage: self.front().storage.clone(),
+            storage: self.data().storage.clone(),
             not_data: Vec::from_iter(
                 self.not_data
                     .iter()

@@ -15,16 +15,16 @@ use super::commands::{AS_ORDINARY_USER, resolve};
 use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
 use super::node::Described;
 use super::shell::has_syntax;
-use super::{ASSERTIONS_FILES, ASSERTIONS_VARIABLE, WriteTime, services};
+use super::versions::with_program;
+use super::{ASSERTIONS_FILES, ASSERTIONS_VARIABLE, Stop, UnpackedImage, WriteTime, services};
 use crate::node_directory::{CERTIFICATES, HOME, TEMPORARY, uncovered};
+use crate::stop::{Recipients, Shutdown, StopSignal};
 use crate::system::{Bootstrap, JoinMode, NodeCommand, NodeSpec};
 
 /// The hidden command that runs a program inside an image.
 const IN_IMAGE: &str = "in-image";
 /// The directory in `{data}` in which the new volumes of an image are filled.
 const VOLUME_STAGING: &str = ".new-volumes";
-/// The first arguments of the programs that start another one. Their own arguments end with `--`.
-const WRAPPERS: [&str; 4] = [services::COMMAND, IN_IMAGE, "maelstrom-host", AS_ORDINARY_USER[1]];
 
 /// The directory of a node, in which its data directory lies.
 fn home_of(node: &NodeSpec) -> &Path {
@@ -42,27 +42,6 @@ fn this_program() -> String {
 /// The wrapper that hands a request to `image::enter`.
 fn in_image(request: &serde_json::Value) -> [String; 4] {
     [this_program(), IN_IMAGE.to_owned(), request.to_string(), "--".to_owned()]
-}
-
-/// The command with another program in the place of the store's own, which comes after all wrappers.
-pub(super) fn with_program(mut command: NodeCommand, program: &Path) -> NodeCommand {
-    let mut own = None;
-    loop {
-        let first = own.map_or(0, |own| own + 1);
-        let is_wrapper =
-            command.args.get(first).is_some_and(|word| WRAPPERS.iter().any(|wrapper| word == wrapper));
-        let separator =
-            if is_wrapper { command.args.iter().skip(first).position(|word| word == "--") } else { None };
-        match separator {
-            Some(end) => own = Some(first + end + 1),
-            None => break,
-        }
-    }
-    match own.and_then(|own| command.args.get_mut(own)) {
-        Some(own) => *own = program.into(),
-        None => command.program = program.to_owned(),
-    }
-    command
 }
 
 /// A data directory, with the names in it that raftcheck has put there.
@@ -164,13 +143,17 @@ impl Described {
             let command = self
                 .repair_command(node, "")
                 .unwrap_or(self.usual_command(node, [&part.join_start, &part.first_start, &part.start]));
-            words = self.program(node, command, &part.environment, &values);
+            words = self.program(node, command, node.start.program.as_deref(), &part.environment, &values);
         } else {
             let mut headers = Vec::new();
+            // The path of another version replaces the program of the first service.
+            let mut other_program = node.start.program.as_deref();
             for service in &part.services {
+                let other_program = other_program.take();
                 let starts = [&service.join_start, &service.first_start, &service.start];
                 let variables = [&part.environment[..], &service.environment].concat();
-                let program = |command: &[String]| self.program(node, command, &variables, &values);
+                let program =
+                    |command: &[String]| self.program(node, command, other_program, &variables, &values);
                 let usual = self.usual_command(node, starts);
                 // A second bootstrap would found a second cluster, so a restart of the service uses its usual command.
                 let (own, for_restarts, first_while) = match self.repair_command(node, &service.name) {
@@ -190,6 +173,7 @@ impl Described {
                     words: own.len(),
                     restart_words: for_restarts.len(),
                     first_while,
+                    stop: self.shutdown_of(node).into(),
                 });
                 words.extend(own.into_iter().chain(for_restarts));
             }
@@ -214,6 +198,24 @@ impl Described {
             program: words.next().unwrap_or_default().into(),
             args: words.map(Into::into).collect(),
             env,
+        }
+    }
+
+    /// The image of a node in its present version.
+    fn image_of(&self, node: &NodeSpec) -> Option<&UnpackedImage> {
+        let (image, unpacked) =
+            (self.description.of(node.id).image.as_ref()?, &self.description.unpacked_images);
+        let of_node = self.settings.clone().into_iter().chain(node.start.rules.iter().cloned()).collect();
+        unpacked.get(&image.name(&of_node)).or_else(|| unpacked.get(&image.name(&self.settings)))
+    }
+
+    pub(super) fn shutdown_of(&self, node: &NodeSpec) -> Shutdown {
+        let part = self.description.of(node.id);
+        match (&part.stop, self.image_of(node).and_then(|image| image.stop_signal)) {
+            (Some(Stop::Signal(signal)), _) => Shutdown::Signal(*signal),
+            (Some(Stop::Request(_)), _) => Shutdown::Request { has_supervisor: !part.services.is_empty() },
+            (None, Some(number)) => Shutdown::Signal(StopSignal { number, to: Recipients::Main }),
+            (None, None) => Shutdown::default(),
         }
     }
 
@@ -244,12 +246,16 @@ impl Described {
         &self,
         node: &NodeSpec,
         command: &[String],
+        other_program: Option<&Path>,
         environment: &[(String, String)],
         values: &PlaceholderValues,
     ) -> Vec<String> {
         let part = self.description.of(node.id);
         let folder = &self.description.folder;
         let mut words = fill_all(command, values);
+        if let Some(path) = other_program {
+            words = with_program(words, folder, path);
+        }
         if let Some(image) = &part.image {
             let user = if image.user.is_empty() && part.ordinary_user { "1000" } else { &image.user };
             let own: Vec<&str> = environment.iter().map(|(name, _)| name.as_str()).collect();
@@ -259,7 +265,7 @@ impl Described {
             shared.extend(self.writable_paths());
             shared.sort();
             let settings = serde_json::json!({
-                "unpacked": image.unpacked,
+                "unpacked": self.image_of(node).map(|image| image.directory.clone()).unwrap_or_default(),
                 "user": user,
                 "data": node.data_dir,
                 "staging": VOLUME_STAGING,

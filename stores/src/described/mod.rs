@@ -57,9 +57,11 @@ pub mod steps;
 mod store_answer;
 mod stream;
 mod tls;
+mod versions;
 mod watch;
 mod wire;
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
@@ -69,15 +71,16 @@ use crate::facts::CallLimits;
 pub use crate::facts::Keeps;
 use crate::logs::LogRules;
 use crate::storage::Storage;
+use crate::version::Upgrade;
 pub use answers::answers_with_a_value;
-pub use deployment::{Image, NodeRole, Restart, Service};
+pub use deployment::{Image, NodeRole, Restart, Service, Stop, UnpackedImage};
 pub use fill::{Placeholder, placeholders};
 pub(crate) use kind::build;
 pub use kind::{ANY_TEXT, kind};
 pub use node::Described;
 pub use operator::{
-    Action, KnownAction, MembershipQuestion, OF_ACTIONS, RankQuestion, RepairProcedure, StatusField,
-    StatusQuestion,
+    Action, KnownAction, MembershipQuestion, NodeRepair, OF_ACTIONS, RankQuestion, RepairProcedure,
+    StatusField, StatusQuestion,
 };
 use outcome::Meanings;
 pub use replica::{DIGEST, LOCAL_READ};
@@ -164,11 +167,22 @@ pub struct Description {
     pub hunt: crate::search::HuntVariations,
     /// The kinds of nodes. If there are any, all that is said about a node stands in them.
     pub roles: Vec<NodeRole>,
+    /// The role that holds the clients' data, if the file names it or its `leader` shows it. Otherwise clients call that role.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub data_role: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub upgrade: Option<Upgrade>,
+    /// `None` leaves it to the image, or else to the default.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stop: Option<Stop>,
     /// The command of a node that is no first member, or was added again.
     pub join_start: Vec<String>,
     /// The programs of a node that has several. It has no `start` then.
     pub services: Vec<Service>,
     pub image: Option<Image>,
+    /// The images of all roles and versions, by their names in [`Self::image_files`]. The caller sets this before building the store.
+    #[serde(skip)]
+    pub unpacked_images: BTreeMap<String, UnpackedImage>,
     pub logs: LogRules,
     pub status: Vec<StatusQuestion>,
     pub membership: Option<MembershipQuestion>,
@@ -178,6 +192,8 @@ pub struct Description {
     pub repair: Option<Action>,
     #[serde(skip_serializing_if = "RepairProcedure::is_empty")]
     pub repair_procedure: RepairProcedure,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub node_repairs: Vec<NodeRepair>,
     /// The kinds of events that the nodes write to `{trace}`.
     pub trace: Vec<String>,
     /// Whether anything needs the certificates of the run.

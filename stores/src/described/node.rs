@@ -4,7 +4,7 @@
 
 use std::io;
 use std::net::{IpAddr, SocketAddr};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
@@ -32,10 +32,13 @@ use crate::intern;
 use crate::isolation::SqlFacts;
 use crate::node_directory::DataLocation;
 use crate::order::Order;
+use crate::repair::NodeRepairCause;
+use crate::stop::Shutdown;
 use crate::system::{
     AfterRemoval, Direct, HostCommand, NodeCommand, NodeSpec, Obstacle, Purpose, ReadMode, System,
     Unavailable, View, WriteMode,
 };
+use crate::version::Version;
 use crate::view::Membership;
 
 /// How long one try to prepare a new cluster may take.
@@ -45,7 +48,7 @@ const PREPARE_LIMIT: Duration = Duration::from_secs(5);
 pub struct Described {
     pub(super) description: Arc<Description>,
     /// The settings that the suite has chosen, by name.
-    settings: PlaceholderValues,
+    pub(super) settings: PlaceholderValues,
     facts: OnceLock<StoreFacts>,
     pub(super) watcher: Watcher,
     pub(super) maelstrom: Option<Arc<Maelstrom>>,
@@ -106,11 +109,7 @@ impl Described {
             isolation: filled(&self.description.isolation),
             sql: self.sql_facts(),
             writable: self.writable_paths(),
-            images: self
-                .description
-                .parts()
-                .filter_map(|part| Some(part.image.as_ref()?.unpacked.clone()))
-                .collect(),
+            images: self.description.unpacked_images.values().map(|image| image.directory.clone()).collect(),
             ..self.description.facts()
         }
     }
@@ -123,7 +122,7 @@ impl Described {
             dialect: database.dialect,
             level: database.level,
             reads: database.reads,
-            has_one_primary: store.front().leader.is_some(),
+            has_one_primary: store.data().leader.is_some(),
             stated: store.isolation_by_level.clone(),
         })
     }
@@ -270,14 +269,11 @@ impl Described {
         op_timeout: Duration,
     ) -> ProgramClient {
         let port = self.description.front().client.port;
-        ProgramClient::new(
-            self.client_launch(),
-            (port, &self.settings),
-            &self.serving(hosts),
-            home,
-            op_timeout,
-        )
-        .with_certificates(&self.client_certificates())
+        let serving = self.serving(hosts);
+        // A node behind a proxy is called through that.
+        let home = serving.iter().map(|(node, _)| *node).min_by_key(|node| *node != home).unwrap_or(home);
+        ProgramClient::new(self.client_launch(), (port, &self.settings), &serving, home, op_timeout)
+            .with_certificates(&self.client_certificates())
     }
 
     fn client_certificates(&self) -> PlaceholderValues {
@@ -337,8 +333,24 @@ impl System for Described {
         self.start_command(node)
     }
 
-    fn with_program(&self, command: NodeCommand, program: &Path) -> NodeCommand {
-        launch::with_program(command, program)
+    fn takes_version(&self, node: NodeId, version: &Version) -> bool {
+        self.description.takes_version(node, version, &self.store_placeholders())
+    }
+
+    fn shutdown(&self, node: &NodeSpec) -> Shutdown {
+        self.shutdown_of(node)
+    }
+
+    fn request_stop<'a>(&'a self, node: &'a NodeSpec) -> BoxFuture<'a, Result<String, ControlError>> {
+        Box::pin(self.stop_at(node))
+    }
+
+    fn repair_node<'a>(
+        &'a self,
+        node: &'a NodeSpec,
+        cause: NodeRepairCause,
+    ) -> BoxFuture<'a, Result<String, ControlError>> {
+        Box::pin(self.repair_node_at(node, cause))
     }
 
     /// A store file does not say what a removed member does, so its process is allowed to exit.
@@ -385,7 +397,8 @@ impl System for Described {
             return Arc::new(maelstrom.client(*own, op_timeout));
         }
         // Each node of an eventually consistent store must answer for itself.
-        let members = if self.description.converges_ns.is_some() && !own.is_empty() { &own } else { members };
+        let answers_itself = self.description.converges_ns.is_some() && !self.serving(&own).is_empty();
+        let members = if answers_itself { &own } else { members };
         if !self.description.client.program.is_empty() {
             return Arc::new(self.program_client(members, home, op_timeout));
         }
@@ -485,7 +498,7 @@ impl System for Described {
     }
 
     fn why_no_leader(&self) -> Option<Obstacle> {
-        self.watcher.why_no_leader(self.description.front().leader.as_ref()?)
+        self.watcher.why_no_leader(self.description.data().leader.as_ref()?)
     }
 
     fn cure_for_exit(&self, said: &str) -> Option<String> {
@@ -504,25 +517,6 @@ mod tests {
 
     fn store(description: Description) -> Described {
         Described::new(description, &[]).unwrap()
-    }
-
-    #[test]
-    fn another_build_replaces_the_program_and_not_its_wrapper() {
-        let replaced = |words: &str| {
-            let command = NodeCommand {
-                program: "first".into(),
-                args: words.split(' ').map(Into::into).collect(),
-                env: Vec::new(),
-            };
-            let command = store(Description::default()).with_program(command, "new".as_ref());
-            format!("{} {}", command.program.display(), command.args.join(" ".as_ref()).display())
-        };
-        assert_eq!(replaced("--map-user=1000 -- old -- x"), "first --map-user=1000 -- new -- x");
-        assert_eq!(
-            replaced("node-services [] -- own in-image {} -- old"),
-            "first node-services [] -- own in-image {} -- new"
-        );
-        assert_eq!(replaced("-v -- x"), "new -v -- x");
     }
 
     #[test]

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use super::{CallStep, Probe, RequestTemplate};
 use crate::action::Asked;
 use crate::order::OrderKind;
-use crate::repair::{RepairCause, RepairFacts};
+use crate::repair::{NodeRepairCause, RepairCause, RepairFacts};
 use crate::view::ViewField;
 
 /// One request of `status`, and where its answer has each field.
@@ -162,6 +162,15 @@ pub struct RepairProcedure {
     pub rank: Option<RankQuestion>,
     /// The commands with which the chosen node is started once, by service. The only program of a node has the empty name.
     pub starts: Vec<(String, Vec<String>)>,
+}
+
+/// The operator's step for one node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct NodeRepair {
+    pub after: NodeRepairCause,
+    pub stops_node: bool,
+    pub action: Action,
 }
 
 /// The request whose answer is a number that says how recent the data of a node is.

@@ -2,7 +2,7 @@
 //! store file says.
 //!
 //! Invariant: a service that is not restarted stops the node, with its own exit code or signal. So the harness sees one node, as for a
-//! single program. Signals reach all processes of a node, so none is passed on here.
+//! single program. A stop signal is passed on only if it is meant for the first process of each service.
 //!
 //! An orphan does not say which service it came from. So a service whose orphans have to be ended is the only one of its supervisor:
 //! beside other services, it runs below a second instance of this one.
@@ -11,7 +11,8 @@ use std::fs::File;
 use std::io::{self, Write};
 use std::os::unix::process::ExitStatusExt;
 use std::process::{Command, ExitStatus};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::OnceLock;
+use std::sync::atomic::{AtomicBool, AtomicI32, Ordering};
 use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
@@ -21,6 +22,7 @@ use super::{ASSERTIONS_VARIABLE, Restart};
 use crate::assertion_files::AssertionGuard;
 use crate::logs::SERVICE_EXIT;
 use crate::orphans;
+use crate::stop::{Recipients, Shutdown, StopSignal};
 
 /// The hidden command that runs [`run`].
 pub(super) const COMMAND: &str = "node-services";
@@ -32,6 +34,50 @@ const GRACE: Duration = Duration::from_secs(5);
 const SHORT_SLEEP: Duration = Duration::from_millis(10);
 
 static IS_ENDING: AtomicBool = AtomicBool::new(false);
+/// For each service, the process to which the stop signal is passed on, or 0.
+static RECIPIENTS: OnceLock<Vec<AtomicI32>> = OnceLock::new();
+
+/// The stop signal of a supervisor, and the children to which it passes that on.
+#[derive(Clone, Copy, Serialize, Deserialize)]
+pub(super) struct Relay {
+    signal: i32,
+    to_supervisors: bool,
+    to_services: bool,
+}
+
+impl From<Shutdown> for Relay {
+    fn from(shutdown: Shutdown) -> Self {
+        match shutdown {
+            Shutdown::Signal(StopSignal { number, to }) => {
+                let is_passed_on = to == Recipients::Main;
+                Self { signal: number, to_supervisors: is_passed_on, to_services: is_passed_on }
+            }
+            Shutdown::Request { .. } => {
+                Self { signal: libc::SIGTERM, to_supervisors: true, to_services: false }
+            }
+        }
+    }
+}
+
+/// Passes the signal on to each process at most once, because a second one tells many programs to give up their orderly shutdown.
+extern "C" fn note_ending(signal: libc::c_int) {
+    IS_ENDING.store(true, Ordering::SeqCst);
+    for recipient in RECIPIENTS.get().into_iter().flatten() {
+        let process = recipient.swap(0, Ordering::SeqCst);
+        if process != 0 {
+            // SAFETY: a plain system call, which is async-signal-safe.
+            unsafe { libc::kill(process, signal) };
+        }
+    }
+}
+
+/// Sets the process that gets the stop signal for the service at this position. The signal may have come already.
+fn set_recipient(position: usize, process: u32, relay: Relay) {
+    RECIPIENTS.get().into_iter().for_each(|all| all[position].store(process as i32, Ordering::SeqCst));
+    if IS_ENDING.load(Ordering::SeqCst) {
+        note_ending(relay.signal);
+    }
+}
 
 /// A service, without its command.
 #[derive(Serialize, Deserialize)]
@@ -49,6 +95,7 @@ pub(super) struct Header {
     /// Restarts repeat the first command while this directory is empty.
     #[serde(default)]
     pub(super) first_while: Option<NewData>,
+    pub(super) stop: Relay,
 }
 
 impl Header {
@@ -62,6 +109,8 @@ impl Header {
 
 struct Supervised<'w> {
     header: Header,
+    /// Its position among the services.
+    position: usize,
     /// Whether all other children of this process are orphans of this service.
     has_own_supervisor: bool,
     command: &'w [String],
@@ -78,29 +127,34 @@ struct Supervised<'w> {
 
 /// Runs the services of these headers, whose commands follow one another in `words`. Returns the exit code of the node.
 pub fn run(headers: &str, mut words: &[String]) -> io::Result<i32> {
-    extern "C" fn note_ending(_: libc::c_int) {
-        IS_ENDING.store(true, Ordering::SeqCst);
-    }
-    // SAFETY: the handler only stores an atomic.
-    unsafe { libc::signal(libc::SIGTERM, note_ending as *const () as libc::sighandler_t) };
     let headers: Vec<Header> = serde_json::from_str(headers)?;
+    RECIPIENTS.get_or_init(|| headers.iter().map(|_| AtomicI32::new(0)).collect());
+    for signal in headers.iter().map(|header| header.stop.signal).chain([libc::SIGTERM]) {
+        // SAFETY: the handler only uses atomics and `kill`.
+        unsafe { libc::signal(signal, note_ending as *const () as libc::sighandler_t) };
+    }
     let is_alone = headers.len() == 1;
     if is_alone {
         orphans::adopt()?;
     }
     let mut services = Vec::new();
     let mut supervisors = Vec::new();
-    for header in headers {
+    for (position, header) in headers.into_iter().enumerate() {
         let (command, rest) = words.split_at_checked(header.words).ok_or(io::ErrorKind::InvalidInput)?;
         let (restart_command, rest) =
             rest.split_at_checked(header.restart_words).ok_or(io::ErrorKind::InvalidInput)?;
         words = rest;
         if !is_alone && header.kills_children == Some(true) && header.restart != Restart::Never {
-            supervisors.push(header.delegate(command, restart_command)?);
+            let supervisor = header.delegate(command, restart_command)?;
+            if header.stop.to_supervisors {
+                set_recipient(position, supervisor, header.stop);
+            }
+            supervisors.push(supervisor);
             continue;
         }
         let mut service = Supervised {
             header,
+            position,
             has_own_supervisor: is_alone,
             command,
             restart_command: if restart_command.is_empty() { command } else { restart_command },
@@ -127,6 +181,7 @@ pub fn run(headers: &str, mut words: &[String]) -> io::Result<i32> {
             continue;
         };
         service.process = None;
+        set_recipient(service.position, 0, service.header.stop);
         match service.header.restart {
             _ if IS_ENDING.load(Ordering::SeqCst) => {}
             Restart::Never => return Ok(service.end_node(status)),
@@ -169,6 +224,9 @@ impl Supervised<'_> {
         let child =
             command.args(arguments).envs(self.header.environment.iter().cloned()).spawn().map_err(failed)?;
         (self.process, self.started) = (Some(child.id()), Instant::now());
+        if self.header.stop.to_services {
+            set_recipient(self.position, child.id(), self.header.stop);
+        }
         Ok(())
     }
 

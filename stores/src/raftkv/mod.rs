@@ -209,14 +209,22 @@ impl System for RaftKv {
             args.push("--bootstrap".into());
         }
         args.push("--control".into());
-        NodeCommand { program: self.program.clone(), args, env: Vec::new() }
+        NodeCommand {
+            program: node.start.program.as_ref().unwrap_or(&self.program).clone(),
+            args,
+            env: Vec::new(),
+        }
     }
 
     fn edit(&self, node: &NodeSpec, edit: &FileEdit) -> Option<NodeCommand> {
         let mut args: Vec<OsString> =
             vec!["node-edit".into(), "--data-dir".into(), node.data_dir.clone().into()];
         args.extend(edits::arguments(edit).into_iter().map(OsString::from));
-        Some(NodeCommand { program: self.program.clone(), args, env: Vec::new() })
+        Some(NodeCommand {
+            program: node.start.program.as_ref().unwrap_or(&self.program).clone(),
+            args,
+            env: Vec::new(),
+        })
     }
 
     fn prepare<'a>(&'a self, nodes: &'a [NodeSpec], deadline: Instant) -> BoxFuture<'a, Result<(), String>> {
@@ -320,6 +328,7 @@ mod tests {
         let system = RaftKv::new("/bin/raftcheck".into(), vec![("preset".into(), "paper".into())]);
         let start = StartOptions {
             rules: vec![("preset".into(), "thesis".into()), ("pre_vote".into(), "off".into())],
+            program: None,
             failpoints: vec![Failpoint::new("snapshot_load", FailpointAction::Crash)],
             bootstrap: Bootstrap::NotAnnounced,
             entry: JoinMode::Joins,

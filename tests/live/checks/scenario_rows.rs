@@ -198,6 +198,12 @@ fn operations() -> Vec<Vec<Twins>> {
     let joining =
         ["add-empty-server/voter", "replace-node-order/remove-then-add", "replace-node-order/first-node"];
     let campaigning = ["cloned-node-same-id/follower", "removed-server-disrupts/follower"];
+    let mixed_versions = [
+        "rolling-upgrade/sigterm",
+        "rolling-upgrade/old-leader",
+        "rolling-upgrade/new-leader",
+        "rolling-upgrade/downgrade",
+    ];
     vec![
         bug(&joining, "failover", "ignores-new-members", Stalls),
         bug(&campaigning, "failover", "slow-reelection:1", Stalls),
@@ -206,6 +212,8 @@ fn operations() -> Vec<Vec<Twins>> {
         // Without elections by timeout, the old leader cannot win the lead back before its writes are lost.
         bug(&["leader-transfer/follower"], "none", "hasty-transfer+elects-anyone", Unsafe),
         bug(&["new-address/follower"], "failover", "resolves-once", NeedsOperator),
+        bug(&mixed_versions, "failover", "new-entries", Unsafe),
+        bug(&["rolling-upgrade/crash"], "failover", "migrates-in-place", NeedsOperator),
         bug(&["big-value/leader"], "failover", "truncates", Unsafe),
     ]
 }

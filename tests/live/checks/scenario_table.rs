@@ -131,6 +131,9 @@ fn ask_in(place: &Place, row: &str, store: Store, options: &[&str]) -> Done {
     let mut command =
         raftcheck(&["ask", question, "--cell", cell, "--set", &habits, "--set", &bugs, "--json"]);
     command.arg("--store").arg(place.path().join("cluster.yaml")).arg("--out").arg(place.out());
+    if question == "rolling-upgrade" {
+        command.args(["--upgrade-from", "version=old"]);
+    }
     let output = command.args(options).output().expect("raftcheck starts");
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     Done { status: output.status, stdout: text(&output.stdout), stderr: text(&output.stderr) }

@@ -82,6 +82,12 @@ pub(super) fn after_sigterm() -> Pair {
     Pair::new(stopped.clone().habits("drains"), stopped.bugs("botches-shutdown"), CRASH)
 }
 
+/// The action `break` stands for a request to shut down.
+pub(super) fn after_stop_request() -> Pair {
+    let stopped = store().nodes(3).store("stop: { post: /mark/broken }").steps(&[&writes(5), "stop: n3"]);
+    Pair::new(stopped.clone().bugs("exits"), stopped.bugs("exits+never-restarts"), CRASH)
+}
+
 fn with_child(signal: &str) -> Twin {
     let store = store().habits("has-child").environment(&format!("CHILD_SIGNAL: {signal}"));
     store.steps(&[&writes(5), "break: n1", &writes(5)])

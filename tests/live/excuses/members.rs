@@ -1,7 +1,7 @@
 //! The pairs of the nodes that need not serve at the end of a run. n3 has the excuse. In most twins, n2 fails in the same way without one.
 
 use super::{Pair, store};
-use crate::support::twin::{Twin, writes};
+use crate::support::twin::{CAMPAIGN, Twin, writes};
 
 pub(super) const MEMBERSHIP: &str = "membership: { get: /members, value: /members }";
 pub(super) const HAS_REMOVED: &str = r#"wait: 'event(n1, log, has = "has removed")'"#;
@@ -97,4 +97,26 @@ pub(super) fn outage_until_repair() -> Pair {
     let store = store().habits("needs-bootstrap").store("repair: { post: /bootstrap/now }");
     let store = store.steps(&[&writes(5), "get: { key: k }", "kill: n1", "start: n1"]);
     Pair::new(store.clone(), store.bugs("serves-once"), "did not help").noting("ran the `repair`")
+}
+
+pub(super) fn step_after_restart() -> Pair {
+    let store =
+        store().nodes(3).habits("needs-bootstrap").store("repair: { after: restart, post: /bootstrap/now }");
+    let restarted = store.clone().steps(&[&writes(5), "restart: n3", &writes(5)]);
+    let paused = store.steps(&[&writes(5), "pause: n3", "resume: n3", &writes(5)]);
+    Pair::new(restarted.clone(), restarted.clone().bugs("serves-once"), "n3")
+        .and(restarted.replace("/bootstrap/now", "/unanswered/now"), "Check `repair`")
+        .and(paused.bugs("sulks"), "n3")
+        .noting("for n3 after a restart")
+}
+
+pub(super) fn step_after_deposition() -> Pair {
+    let store = store().nodes(3).habits("retires+shares-log").action(CAMPAIGN);
+    let store = store.store("repair: { after: deposed, post: /rejoin/now }");
+    let deposed = ["wait: 1s", "campaign: n2", "wait: role(n2) = leader", &writes(5)];
+    let paused = ["pause: n3", "resume: n3", &writes(5)];
+    let twin = store.clone().bugs("retires-after-pause@n3");
+    Pair::new(store.steps(&deposed), twin.clone().steps(&paused), "n3")
+        .and(twin.steps(&[&deposed[..], &paused].concat()), "not seen to lead")
+        .noting("for n1 after the loss of the leadership")
 }

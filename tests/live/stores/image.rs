@@ -93,7 +93,7 @@ fn place() -> Place {
         "rootfs": { "type": "layers", "diff_ids": [layers[0]["digest"], layers[1]["digest"]] },
         "config": {
             "Entrypoint": ["sh"], "Cmd": ["/entry"], "User": "db", "Env": ["GREETING=hello", "NAME=nobody"],
-            "WorkingDir": "/work", "Volumes": { "/var/db": {}, "/var/db/state": {}, "/spool": {} },
+            "StopSignal": "SIGALRM", "WorkingDir": "/work", "Volumes": { "/var/db": {}, "/var/db/state": {}, "/spool": {} },
         },
     });
     let config = blob(&place, "config.v1+json", &place.write("config", config.to_string()));
@@ -131,7 +131,8 @@ fn faults_reach_the_volumes_of_an_image_and_nothing_else_is_written() {
     let place = place();
     let point = "crash-at: { target: n1, point: sync, down: 10ms }, wait: restart";
     let slow = format!("disk-slow: {{ target: all, sync: 10ms }}{}", ", wait: write".repeat(20));
-    run(&place, &format!("{point}, {slow}")).exits(0);
+    let stop = "stop: { target: n2, for: 10ms }, wait: restart";
+    run(&place, &format!("{point}, {stop}, {slow}")).exits(0);
     let faults = support::json_lines(&place.only_run().join("faults.jsonl"));
     assert!(
         faults.iter().any(|line| line["fault"] == "disk-slow" && line["effect"]["seen"].is_string()),
@@ -139,6 +140,7 @@ fn faults_reach_the_volumes_of_an_image_and_nothing_else_is_written() {
     );
     let recorded = support::json(&place.only_run().join("run.json"));
     assert!(recorded["strikes"][0]["point"].as_str().unwrap().starts_with("sync volume-var-db-state/"));
+    assert!(recorded["exits"][1].to_string().contains("SIGALRM"), "{}", recorded["exits"]);
     assert!(!recorded["points"].to_string().contains("seed"), "filling a volume is no point of the store");
     let data = place.only_run().join("nodes/n1/data");
     assert!(

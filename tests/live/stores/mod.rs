@@ -2,6 +2,7 @@
 
 mod answers;
 mod audit;
+mod deployments;
 mod fingerprint;
 mod image;
 mod maelstrom;

@@ -143,5 +143,5 @@ fn has_worse_verdict(before: &Answer, now: &Answer) -> bool {
 }
 
 fn is_unavoidable_stall(answer: &Answer) -> bool {
-    answer.stall == Some(Stall::WithoutMajority)
+    answer.stall.is_some_and(Stall::is_inevitable)
 }

@@ -216,7 +216,13 @@ impl ActionResolver<'_> {
                 let nodes = self.nodes(nodes)?;
                 let groups: Vec<Vec<NodeId>> = nodes.iter().map(|node| vec![*node]).collect();
                 let rest = self.all.iter().filter(|node| !nodes.contains(node)).copied().collect();
-                let links = self.between(&[groups, vec![rest]].concat());
+                let mut links = self.between(&[groups, vec![rest]].concat());
+                // A proxy stays connected as the clients do, unless the step names one.
+                let proxies = self.context.scene.proxies();
+                if !nodes.iter().any(|node| proxies.contains(node)) {
+                    let is_proxy = |end| matches!(end, Endpoint::Node(node) if proxies.contains(&node));
+                    links.retain(|link| !is_proxy(link.from) && !is_proxy(link.to));
+                }
                 Action::Cut { links, what: format!("{} alone", list(&nodes)) }
             }
             Verb::Partition(groups) => {
@@ -418,7 +424,10 @@ impl ActionResolver<'_> {
         let mut all = Vec::new();
         for end in ends {
             match end {
-                LinkEnd::Clients => all.push(Endpoint::Clients),
+                LinkEnd::Clients => {
+                    all.push(Endpoint::Clients);
+                    all.extend(self.context.scene.proxies().into_iter().map(Endpoint::Node));
+                }
                 LinkEnd::Nodes(text) => {
                     all.extend(self.context.nodes(&text.expr)?.into_iter().map(Endpoint::Node));
                 }

@@ -206,7 +206,8 @@ impl Player {
         self.scene.is_leaderless = !facts.reports_leader;
         for (node, seen) in &mut self.scene.nodes {
             seen.group.role = facts.role_of(*node).map(|role| role.name.clone()).unwrap_or_default();
-            seen.group.is_internal = !facts.serves(*node);
+            seen.group.is_internal = !facts.holds_data(*node);
+            seen.group.is_proxy = facts.is_proxy(*node);
         }
     }
 

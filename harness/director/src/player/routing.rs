@@ -25,7 +25,8 @@ impl Player {
         if self.scene.is_leaderless {
             return Some(Route::default());
         }
-        let voters = self.voters(0);
+        let mut voters = self.voters(0);
+        voters.retain(|node| self.scene.nodes.get(node).is_none_or(|seen| !seen.group.is_internal));
         let reached_by = |node: NodeId| {
             let is_running = self.answers(node, node);
             voters.iter().filter(|voter| is_running && self.answers(node, **voter)).count()
@@ -56,7 +57,7 @@ impl Player {
         Some(Route { first: self.reported_leaders().first().copied(), obstacle: Some(obstacle) })
     }
 
-    /// The running nodes that serve clients and last said that they lead, with the highest term first.
+    /// The running nodes that hold the data and last said that they lead, with the highest term first.
     fn reported_leaders(&self) -> Vec<NodeId> {
         let serving = self.scene.nodes.iter().filter(|(_, seen)| !seen.group.is_internal);
         let mut leaders: Vec<NodeId> = serving.map(|(node, _)| *node).collect();

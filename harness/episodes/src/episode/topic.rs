@@ -3,6 +3,8 @@
 use checker::params::Param;
 use events::moment::Moment;
 use rand::RngExt;
+use rand::seq::SliceRandom;
+use stores::system::NodeId;
 use suite::{FaultPlan, FaultStep};
 
 use super::{Draft, Guide};
@@ -37,6 +39,7 @@ impl Draft<'_> {
             EpisodeTopic::ShortTermsByPartitions => self.of_short_terms("$short-term-by-partitions", options),
             EpisodeTopic::ShortTermsByCrashes => self.of_short_terms("$short-term-by-crashes", options),
             EpisodeTopic::SingleNode => self.of_single_node(options),
+            EpisodeTopic::MixedVersions => self.of_mixed_versions(options),
             EpisodeTopic::Contention => Some(self.of_contention()),
             EpisodeTopic::Restarts => self.of_restarts(options),
             EpisodeTopic::LastingRemoval => self.of_lasting_removal(options),
@@ -78,6 +81,46 @@ impl Draft<'_> {
             steps.extend(self.expand_with(term, own.clone(), usize::MAX)?);
         }
         Some(self.once(steps, options))
+    }
+
+    /// Upgrades all nodes but a minority of the replicas, and lets each version lead after the other one. The rest is upgraded last, or
+    /// stays behind until the final reads.
+    fn of_mixed_versions(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
+        let mut new = self.subject.begin_with_old_version(&mut self.suite);
+        let mut replicas = Vec::from_iter(new.iter().copied().filter(|node| self.facts.holds_data(*node)));
+        replicas.shuffle(&mut self.random);
+        let minority = nemesis::select::minority(replicas.len());
+        let old = replicas.split_off(replicas.len() - minority.max(usize::from(replicas.len() == 2)));
+        new.retain(|node| !old.contains(node));
+        let mut steps = [self.expand("$plain-calm")?, self.upgrades_of(&new)].concat();
+        if minority > 0 {
+            for _ in 0..2 {
+                let (lagging, ahead) = replicas.split_at(minority);
+                let groups =
+                    [("old-nodes-leave", &old[..]), ("new-nodes-lag", lagging), ("new-nodes-crash", ahead)];
+                let own = Vec::from_iter(groups.map(|(name, nodes)| {
+                    let each =
+                        nodes.iter().map(|node| fault_patterns::at_node(name, node.0, &mut self.random));
+                    (name, vec![Vec::from_iter(each).join("; ")])
+                }));
+                steps.extend(self.expand_with("$mixed-versions", own, usize::MAX).unwrap_or_default());
+                replicas.reverse();
+            }
+        } else {
+            steps.extend(self.expand("$pattern").unwrap_or_default());
+        }
+        if self.random.random_bool(0.5) {
+            steps.extend(self.upgrades_of(&old));
+        }
+        if let Some(keys) = self.suite.workload.settings.0.get_mut("keys") {
+            *keys = Param::Count(options.mixed_version_keys);
+        }
+        Some(self.once(steps, options))
+    }
+
+    pub(super) fn upgrades_of(&mut self, nodes: &[NodeId]) -> Vec<FaultStep> {
+        let upgrade = |node: &NodeId| self.expand(&fault_patterns::upgrade_of(node.0.into()));
+        nodes.iter().filter_map(upgrade).flatten().collect()
     }
 
     fn of_single_node(&mut self, options: &TopicOptions) -> Option<FaultPlan> {

@@ -102,7 +102,7 @@ impl Scope {
             );
         }
         self.count(Topic::Faults, "upgrade", 0);
-        if !subject.upgrades() {
+        if subject.old_version().is_none() {
             self.leave_out(Topic::Faults, "upgrade", add_option("--upgrade-from PROGRAM"));
         }
     }

@@ -136,12 +136,14 @@ impl Hunt<'_> {
             let base = if turn % BANK_EVERY == BANK_EVERY - 1 { bases.last() } else { bases.first() };
             guide.workload = base.map(|base| base.workload.kind.clone());
         }
-        if topic == EpisodeTopic::LongAbsence {
-            // A store has separate code to restore each kind of data from a snapshot, so the workloads take turns.
-            let absences = topics.iter().cycle().take(turn).filter(|earlier| **earlier == topic).count();
-            let subject = self.subject();
-            guide.workload =
-                subject.workload_kinds().into_iter().rev().cycle().nth(absences).map(str::to_owned);
+        // A store has separate code to log and to restore each kind of data, so the workloads take turns.
+        let own_turn = topics.iter().cycle().take(turn).filter(|earlier| **earlier == topic).count();
+        let subject = self.subject();
+        let kinds = subject.workload_kinds().into_iter().map(str::to_owned);
+        match topic {
+            EpisodeTopic::LongAbsence => guide.workload = kinds.rev().cycle().nth(own_turn),
+            EpisodeTopic::MixedVersions => guide.workload = kinds.cycle().nth(own_turn),
+            _ => {}
         }
         if !avoided.is_empty() {
             let state = self.state();

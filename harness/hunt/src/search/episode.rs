@@ -131,7 +131,11 @@ impl Hunt<'_> {
                 plan.demands = Demands::drawn_episode(records_points);
             }
             plan.demands.polls_seldom = may_poll_seldom(&subject, seed);
-            if plan.suite.system.nodes == subject.sizes[0] && plan.first_start_faults().next().is_none() {
+            let has_usual_version = plan.suite.system.program.is_empty() || subject.upgrades();
+            if plan.suite.system.nodes == subject.sizes[0]
+                && plan.first_start_faults().next().is_none()
+                && has_usual_version
+            {
                 plan.copy = subject.copy.as_ref().map(|copy| StartCopy::Use(copy.path().to_owned()));
             }
             Ok((plan, text))

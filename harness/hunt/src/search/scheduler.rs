@@ -70,6 +70,8 @@ fn share(strategy: Strategy, subject: &Subject) -> f64 {
         // A suite brings its own faults.
         Patterns if subject.faults != FaultSource::Patterns => 100.0,
         _ if subject.faults != FaultSource::Patterns => 0.0,
+        // An upgrade that only the store file names gets a fifth of the time.
+        Requested if subject.with.is_empty() && !subject.upgrades() => 25.0,
         // What the user has asked for comes early and often.
         Requested => 100.0,
         Leaks if subject.fails_on_leaks => 100.0,

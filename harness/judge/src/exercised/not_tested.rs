@@ -17,6 +17,8 @@ pub enum NotTested {
     ClusterSize { needs: ClusterSize },
     /// The fault restarts a node, and the store promises nothing across a restart.
     KeepsNothing,
+    /// The question is about an upgrade, and no other version of the store is known.
+    NoOldVersion,
     /// No key would make it possible on this store.
     Unsupported { why: String },
     /// An option of the command would add it, or has left it out.
@@ -59,6 +61,7 @@ impl NotTested {
             Self::MissingKeys { .. }
             | Self::ClusterSize { .. }
             | Self::KeepsNothing
+            | Self::NoOldVersion
             | Self::NotChosen { .. }
             | Self::Unsupported { .. } => Exit::Vacuous,
         }
@@ -68,6 +71,7 @@ impl NotTested {
     pub fn why(&self) -> String {
         match self {
             Self::MissingKeys { keys } => format!("add `{}` to the store file", keys.join("` and `")),
+            Self::NoOldVersion => "name the old version under `upgrade` in the store file".to_owned(),
             Self::NotReached { what } => format!("the run never reached {what}"),
             Self::ClusterSize { .. } | Self::KeepsNothing => self.brief(Language::En),
             Self::Unsupported { why }
@@ -90,6 +94,7 @@ impl NotTested {
                 localized!(language, "需要别的集群规模", "needs another cluster size")
             }
             Self::KeepsNothing | Self::Unsupported { .. } => localized!(language, "不适用", "does not apply"),
+            Self::NoOldVersion => localized!(language, "需要 upgrade.from", "needs upgrade.from"),
             Self::Host { .. } => localized!(language, "本机不支持", "not possible on this host"),
             Self::NoStart { .. } => {
                 localized!(language, "集群未能提供服务", "the cluster did not begin to serve")
@@ -120,6 +125,12 @@ impl NotTested {
                     "This needs {size}. Choose that with --nodes, or with `nodes` in the store file."
                 )
             }
+            Self::NoOldVersion => localized!(
+                language,
+                "没有指定不同的旧版本。请用 `--upgrade-from 设置=值` 或 `--upgrade-from 程序`，或者在存储文件中写 `upgrade: {{ from: ... }}`。",
+                "No different old version is named. Add `--upgrade-from SETTING=VALUE` or `--upgrade-from PROGRAM`, or write \
+                 `upgrade: {{ from: ... }}` in the store file."
+            ),
             Self::KeepsNothing => localized!(
                 language,
                 "不适用：存储文件写了 `keeps: nothing`，节点重启后不保留任何数据。",

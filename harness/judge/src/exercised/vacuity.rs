@@ -81,6 +81,15 @@ fn was_skipped_in_peace(kind: &str, spans: &[FaultSpan]) -> bool {
     skipped.any(|span| span.kind == kind && !is_busy(span.start))
 }
 
+/// Why a scenario says itself that its fault had no effect. A rule and an answer have verdicts of their own for that.
+pub(crate) fn stated_by_steps(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
+    let has_rule = plan.suite.script.as_ref().is_some_and(|script| script.rule.is_some());
+    let mut done = recorded.steps.iter().filter(|step| step.came == rundir::StepStatus::Done);
+    let step = done.find(|step| step.label.as_deref() == Some(script::rule::NO_EFFECT))?;
+    (!has_rule && !plan.demands.is_question)
+        .then(|| crate::clause(&step.note.clone().unwrap_or_else(|| step.text())))
+}
+
 #[cfg(test)]
 mod tests {
     use nemesis::target::Effect;

@@ -97,13 +97,13 @@ fn of_status(facts: &StoreFacts, role: &RoleFacts, sources: &[&ReportSource]) ->
         let absent = absent.join("` and no `");
         remarks.push(format!("{} found no `{absent}` at any node. {ADVICE}", key("status", role)));
     }
-    // A run is vacuous if none of the nodes that clients call ever leads.
-    if role.is_backstage && role.tells_leader && !sources.contains(&&ReportSource::Leader) {
+    // A run is vacuous if none of the nodes that hold the data ever leads.
+    if !role.holds_data() && role.tells_leader && !sources.contains(&&ReportSource::Leader) {
         remarks.push(format!("{} never fitted a node. {ADVICE}", key("leader", role)));
     }
     let names_term = facts.leader_question.as_ref().is_some_and(|question| !question.term.is_empty());
     let needs_term =
-        names_term && role.tells_leader && !role.is_backstage && !role.fields.contains(&ViewField::Term);
+        names_term && role.tells_leader && role.holds_data() && !role.fields.contains(&ViewField::Term);
     if needs_term && !has_field("term") {
         remarks.push(format!("{} found no `term` at any node. {ADVICE}", key("leader", role)));
     }

@@ -64,7 +64,7 @@ impl Auditor {
     /// Asks until no list is suspect, or until one has been wrong for too long.
     pub(super) async fn read_member_lists(&self, mut removal: Option<Removal>, spans: &[FaultSpan]) {
         let replicas = self.current_replicas();
-        let mut running = self.serving();
+        let mut running = self.replicas();
         running.retain(|node| self.cluster.process(*node) == ProcessState::Running);
         // A node whose removal has an unknown outcome may still be a member, and may lead.
         let (outside, mut expected): (Vec<_>, Vec<_>) =

@@ -158,6 +158,10 @@ impl Auditor {
         self.facts.serving(self.suite.system.nodes)
     }
 
+    fn replicas(&self) -> Vec<NodeId> {
+        self.facts.replicas(self.suite.system.nodes)
+    }
+
     /// Whether the store can take many clients at once. Each client of a program is a process.
     fn takes_many_clients(&self) -> bool {
         let limits = self.facts.limits;

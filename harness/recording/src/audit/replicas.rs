@@ -28,7 +28,7 @@ const ORDERS_MAX: u64 = 2;
 pub(super) struct Tour<'a> {
     auditor: &'a Arc<Auditor>,
     sample: Vec<u64>,
-    /// The running nodes that clients call.
+    /// The running nodes that hold the data.
     nodes: Vec<NodeId>,
     gaps: BTreeMap<NodeId, Gap>,
     /// The nodes whose own state was asked for, unless it is worth asking again once they lead.
@@ -54,10 +54,13 @@ impl<'a> Tour<'a> {
                 && !cluster.is_outside(*node)
                 && !roster.is_removed(*node)
         };
-        let (nodes, down): (Vec<NodeId>, Vec<NodeId>) = auditor.serving().into_iter().partition(is_up);
+        let (nodes, down): (Vec<NodeId>, Vec<NodeId>) = auditor.replicas().into_iter().partition(is_up);
         let mut gaps = BTreeMap::from_iter(down.into_iter().map(|node| (node, Gap::Down)));
-        let internal = cluster.nodes().into_iter().filter(|node| !auditor.facts.serves(*node));
-        gaps.extend(internal.map(|node| (node, Gap::NotCalled)));
+        let internal = cluster.nodes().into_iter().filter(|node| !auditor.facts.holds_data(*node));
+        gaps.extend(
+            internal
+                .map(|node| (node, if auditor.facts.is_proxy(node) { Gap::Proxy } else { Gap::NotCalled })),
+        );
         Self { auditor, sample, nodes, gaps, visited: BTreeSet::new(), unknown: Comparison::new(auditor) }
     }
 
@@ -135,7 +138,7 @@ impl<'a> Tour<'a> {
             Some(leader) => self.read_leader(leader).await,
             None => self.read_through(first).await,
         }
-        if auditor.can_call(DIGEST) && !self.has_violation() {
+        if auditor.can_call(DIGEST) && !auditor.facts.has_proxy() && !self.has_violation() {
             self.compare_digests(leader.unwrap_or(first)).await;
         }
         if reports_leader { Rest::EachNodeLeads } else { Rest::EachNodePauses }
@@ -358,7 +361,7 @@ impl<'a> Tour<'a> {
 
     /// How many nodes can be paused while the others still are a majority.
     fn spare_nodes(&self) -> usize {
-        let majority = self.auditor.serving().len() / 2 + 1;
+        let majority = self.auditor.replicas().len() / 2 + 1;
         self.nodes.len().saturating_sub(majority)
     }
 

@@ -70,7 +70,7 @@ impl EventLoop {
         let silent_since = settling.at.max(self.state.last_completion);
         // Each role and shard counts its own entries, so a node is compared with the first one of its group.
         let mut applied_in_group = BTreeMap::new();
-        for node in self.facts.serving(self.plan.suite.system.nodes) {
+        for node in self.facts.replicas(self.plan.suite.system.nodes) {
             let Some((view, asked)) = self.state.views.get(&node) else { return false };
             let lag = if view.last_applied.is_some() { 0 } else { self.clock.span(USUAL_LAG) };
             let is_fresh = self.clock.at(*asked) > silent_since + lag;
@@ -114,26 +114,19 @@ impl EventLoop {
             view: self.state.views.get(&id).map(|(view, asked)| (view.clone(), asked.elapsed())),
             rules: self.cluster.own_rules(id),
             program: self.cluster.program(id),
+            programs: self.cluster.programs(id),
         });
         let spares = ClusterSnapshot::free_spares(self.cluster.as_ref());
         let active = self.faults.nemesis.claims();
         let healed = self.faults.nemesis.healed();
-        let programs = self.cluster.programs();
-        ClusterSnapshot {
-            nodes: nodes.collect(),
-            spares,
-            programs,
-            healed,
-            active,
-            fresh: self.view_freshness(),
-        }
+        ClusterSnapshot { nodes: nodes.collect(), spares, healed, active, fresh: self.view_freshness() }
     }
 
     pub(super) fn note_view(&mut self, now: Nanos, node: NodeId, view: &View, asked: Instant) {
         if self.exits.last_exit(node) < Some(self.clock.at(asked)) {
             self.state.ready_since.entry(node).or_insert(now);
         }
-        if self.facts.serves(node) {
+        if self.facts.holds_data(node) {
             self.state.leaders.viewed(node, view, now);
         }
         // A node that is ready, and was too slow to report its role this time, keeps the role that it has just reported.
@@ -166,7 +159,7 @@ impl EventLoop {
             .state
             .views
             .iter()
-            .filter(|(node, _)| self.facts.serves(**node) && self.has_fresh_view(**node));
+            .filter(|(node, _)| self.facts.holds_data(**node) && self.has_fresh_view(**node));
         let node = stores::view::leader(fresh.map(|(node, (view, _))| (*node, view)))?;
         let term = self.state.views.get(&node)?.0.term;
         Some(term.map_or_else(|| format!("{node} leads"), |term| format!("{node} leads term {term}")))

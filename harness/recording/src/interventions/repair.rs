@@ -28,7 +28,12 @@ pub(super) async fn run(
         stop(cluster, members, STOP_GRACE).await?;
     }
     let deadline = RunningInstant::now() + timeout;
-    let mut candidates = Vec::from_iter(members.iter().filter(|node| facts.serves(**node)).copied());
+    let has_repair = |node: &NodeId| facts.role_of(*node).is_some_and(|role| role.has_repair);
+    let mut candidates =
+        Vec::from_iter(members.iter().copied().filter(|node| facts.holds_data(*node) && has_repair(node)));
+    if candidates.is_empty() {
+        candidates.extend(members.iter().filter(|node| facts.serves(**node)));
+    }
     if facts.repair.has_rank && !candidates.iter().all(|node| cluster.is_damaged(*node)) {
         candidates.retain(|node| !cluster.is_damaged(*node));
     }

@@ -47,7 +47,7 @@ impl PostRunProbes<'_> {
             return;
         }
         let Some(healed) = record.healed_at() else { return };
-        for node in facts.serving(self.plan.suite.system.nodes) {
+        for node in facts.replicas(self.plan.suite.system.nodes) {
             let lags = replicas.lagging.contains(&node);
             let is_in_doubt = lags || (!replicas.current.contains(&node) && self.is_unproven(node, &facts));
             if !is_in_doubt || !self.is_fit(node, record) {

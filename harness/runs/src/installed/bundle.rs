@@ -57,6 +57,7 @@ pub(super) fn needed(store: &Description, system: &SystemUse) -> Bundle {
 /// The words of a store file and of its chosen settings. Any of them may name a file.
 pub(super) fn words_of_store(store: &Description, system: &SystemUse) -> Vec<String> {
     let mut texts: Vec<String> = system.options().rules.into_iter().map(|(_, value)| value).collect();
+    texts.extend(system.programs.values().flat_map(|version| version.settings.values().cloned()));
     collect_texts(serde_json::json!(store), &mut texts);
     let is_separator = |sign: char| sign.is_whitespace() || "\"'=:,;()".contains(sign);
     let texts = Vec::from_iter(texts.iter().map(|text| environment::expand(text)));

@@ -410,11 +410,10 @@ fn check_store(
     }
     if (found.needs)(params).programs && system.value.as_ref().is_some_and(|value| value.programs.is_empty())
     {
-        let message = format!("`{}` needs another build of the store", named.name);
-        out.push(
-            Diagnostic::new(named.place.clone(), message)
-                .label("say `programs: { old: PATH }` in `system` of a suite"),
-        );
+        let message = format!("`{}` needs another version of the store", named.name);
+        out.push(Diagnostic::new(named.place.clone(), message).label(
+            "add `upgrade` to the store file, or say `programs: { old: PATH }` in `system` of a suite",
+        ));
     }
 }
 

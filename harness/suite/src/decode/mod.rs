@@ -36,7 +36,7 @@ pub(super) use steps::{ATTEMPTS_MAX, OP_TIMEOUT as STEP_TIMEOUT, VERBS, WITHIN};
 pub use steps::{BESIDE, verb_name};
 pub(super) use steps::{choice, one_of, possible};
 pub use system::speed;
-pub(super) use system::{NODES, NODES_MAX, SystemSection};
+pub(super) use system::{NODES, NODES_MAX, SystemSection, only_system};
 pub(super) use thresholds::Bound;
 use util::suggest;
 pub(super) use workload::{CLIENTS, CLIENTS_MAX, OP_TIMEOUT, RATE, RATE_MAX, Rate};

@@ -1,32 +1,36 @@
-//! `programs:` and `program:` of a system: other builds of the store, and which nodes run them.
+//! `programs:` and `program:` of a system: other versions of the store, and which nodes run them.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 
-use cluster::programs::OWN;
 use stores::system::NodeId;
+use stores::version::{OLD, OWN, Version};
 
 use super::unknown;
 use crate::diagnostics::{Diagnostic, Diagnostics};
-use crate::fields::{Fields, scalar};
-use crate::programs::ProgramUse;
+use crate::entries::SystemEntry;
+use crate::fields::{Fields, items, scalar};
 use crate::settings::{self, Scope};
 use crate::tree::{MapEntry, YamlNode, YamlValue};
 
-type Programs = BTreeMap<String, ProgramUse>;
+type Programs = BTreeMap<String, Version>;
 
-/// Reads the keys `programs` and `program`. Returns `None` if one of them is wrong.
+/// Reads the keys `programs` and `program`. Returns `None` if one of them is wrong. A suite that `needs_old` version gets that of
+/// its store file, unless it has one of its own.
 pub(super) fn read(
     fields: &mut Fields<'_>,
+    (store, needs_old): (Option<&SystemEntry>, bool),
     scope: &Scope,
     out: &mut Diagnostics,
 ) -> Option<(Programs, BTreeMap<NodeId, String>)> {
     let programs = match fields.take("programs") {
         None => Some(Programs::new()),
-        Some(entry) => others(&entry.value, out),
+        Some(entry) => others(&entry.value, store, out),
     };
     let first = fields.take("program");
-    let programs = programs?;
+    let mut programs = programs?;
+    if let Some(old) = store.and_then(|store| store.old_version.as_ref()).filter(|_| needs_old) {
+        programs.entry(OLD.to_owned()).or_insert_with(|| old.clone());
+    }
     let first = match first {
         None => BTreeMap::new(),
         Some(entry) => first_of(&entry.value, &programs, scope, out)?,
@@ -34,18 +38,26 @@ pub(super) fn read(
     Some((programs, first))
 }
 
-/// `{ old: PATH, older: { path: PATH, get: COMMAND } }`
-fn others(node: &YamlNode, out: &mut Diagnostics) -> Option<Programs> {
+/// Whether a part of a suite starts a node with the version `old`, or has the fault `upgrade`.
+pub(super) fn mentions_old(entry: &MapEntry) -> bool {
+    let is_old = |node: &YamlNode| matches!(&node.value, YamlValue::Scalar(word) if word.text == OLD);
+    let names_old = is_old(&entry.value) || entry.value.entries().iter().any(|node| is_old(&node.value));
+    let mut below = items(&entry.value).iter().flat_map(YamlNode::entries);
+    entry.key == "upgrade" || (entry.key == "program" && names_old) || below.any(mentions_old)
+}
+
+/// `{ old: PATH, older: { settings: { NAME: VALUE } } }`
+fn others(node: &YamlNode, store: Option<&SystemEntry>, out: &mut Diagnostics) -> Option<Programs> {
     let YamlValue::Map(entries) = &node.value else {
-        let message = format!("`programs` is a map from names to executables, not {}", node.kind());
+        let message = format!("`programs` is a map from names to versions, not {}", node.kind());
         out.push(Diagnostic::new(node.place.clone(), message).help("write `programs: { old: PATH }`"));
         return None;
     };
-    let read: Vec<Option<(String, ProgramUse)>> = entries.iter().map(|entry| other(entry, out)).collect();
+    let read = Vec::from_iter(entries.iter().map(|entry| other(entry, store, out)));
     read.into_iter().collect()
 }
 
-fn other(entry: &MapEntry, out: &mut Diagnostics) -> Option<(String, ProgramUse)> {
+fn other(entry: &MapEntry, store: Option<&SystemEntry>, out: &mut Diagnostics) -> Option<(String, Version)> {
     let plain = |c: char| c.is_ascii_alphanumeric() || matches!(c, '-' | '_' | '.');
     if entry.key == OWN || entry.key.is_empty() || !entry.key.chars().all(plain) {
         let message = format!("`{}` cannot name a program", entry.key);
@@ -53,29 +65,12 @@ fn other(entry: &MapEntry, out: &mut Diagnostics) -> Option<(String, ProgramUse)
         out.push(Diagnostic::new(entry.key_place.clone(), message).help(help));
         return None;
     }
-    let path = |node: &YamlNode, out: &mut Diagnostics| -> Option<PathBuf> {
-        let text = &scalar(node, "the path of an executable", out)?.text;
-        if text.is_empty() {
-            out.push(Diagnostic::new(node.place.clone(), "this is no path"));
-        }
-        (!text.is_empty()).then(|| text.into())
-    };
-    let program = match &entry.value.value {
-        YamlValue::Map(_) => {
-            let owner = format!("the program `{}`", entry.key);
-            let mut fields = Fields::new(&entry.value, owner, out)?.at(entry.key_place.clone());
-            let executable = fields.require("path", "path: builds/store-1.0", out);
-            let executable = executable.and_then(|entry| path(&entry.value, out));
-            let get = match fields.take("get") {
-                None => None,
-                Some(entry) => Some(scalar(&entry.value, "the command that gets it", out)?.text.clone()),
-            };
-            fields.finish(out);
-            ProgramUse { path: executable?, get }
-        }
-        _ => ProgramUse { path: path(&entry.value, out)?, get: None },
-    };
-    Some((entry.key.clone(), program))
+    let version = storefile::read_version(entry, out)?;
+    if let Some(mistake) = store.and_then(|store| store.mistake_in_version(&version)) {
+        out.push(Diagnostic::new(entry.value.place.clone(), mistake));
+        return None;
+    }
+    Some((entry.key.clone(), version))
 }
 
 /// `old`, or `{ n1: old, n3: old }`

@@ -59,6 +59,10 @@ pub(super) fn read<'v>(
     out: &mut Diagnostics,
 ) -> SystemSection<'v> {
     let mut system = SystemSection::default();
+    let needs_old = ["system", "faults", "steps", "procedures"]
+        .iter()
+        .filter_map(|key| suite.peek(key))
+        .any(programs::mentions_old);
     let Some(entry) = suite.require("system", "system: { use: raftkv, nodes: 5 }", out) else {
         return system;
     };
@@ -78,7 +82,7 @@ pub(super) fn read<'v>(
     let tcp_retry_ns =
         super::time(&mut fields, "tcp-retry", Some("0s"), out).map(|time| time.ns).filter(|ns| *ns > 0);
     let rules = rules(&mut fields, system.entry, sets, out);
-    let programs = programs::read(&mut fields, &system.scope(), out);
+    let programs = programs::read(&mut fields, (system.entry, needs_old), &system.scope(), out);
     let Some(known) = system.entry else { return system };
     let read = settings::read(known.entry.settings, &mut fields, &system.scope(), out);
     fields.finish(out);
@@ -303,4 +307,14 @@ fn rule(
             out.push(Diagnostic::new(text.value_place.clone(), message).label(label).help(help));
         }
     }
+}
+
+/// Reads nothing of a suite but its `system`.
+pub(crate) fn only_system(
+    root: &YamlNode,
+    sets: &[String],
+    vocabulary: &Vocabulary,
+    out: &mut Diagnostics,
+) -> Option<SystemUse> {
+    read(&mut Fields::new(root, "the suite", out)?, sets, vocabulary, out).value
 }

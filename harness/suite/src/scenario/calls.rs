@@ -73,6 +73,7 @@ impl StoreCalls<'_> {
         match verb {
             "put" => self.workload == "register",
             "get" => matches!(self.workload, "register" | "append"),
+            "cas" => self.workload == "register" && facts.ops.contains(&"cas"),
             "delete" => self.workload == "register" && facts.ops.contains(&"delete"),
             "snapshot" => facts.orders.contains(&OrderKind::Snapshot),
             _ => true,

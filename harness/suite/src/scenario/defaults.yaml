@@ -99,9 +99,9 @@ procedures:
       - let: { Latency: elapsed(timed) }
       - wait: 1ms
         label: fault
-      - if: others(ahead) != {}
+      - if: others(ahead) - proxies() != {}
         then:
-          - cut: ahead <-> others(ahead)
+          - cut: ahead <-> others(ahead) - proxies()
       - begin: { put: { at: L, key: marker, value: 51, client: writer }, as: alone }
         optional: true
       - wait: 300ms
@@ -423,6 +423,25 @@ procedures:
         optional: true
       - wait: 500ms
 
+  # Stops a node gracefully, starts it again, and gives the cluster the time to take it back.
+  restart-gracefully:
+    takes: [node]
+    steps:
+      - fault: { stop: { target: node, grace: 30s, limit: none } }
+        label: fault
+      - heal: fault
+      - call: await-return
+        with: { node: node }
+
+  await-return:
+    takes: [node]
+    steps:
+      - wait: ready(node) or exited(node)
+        else: []
+      - wait: write
+        else: []
+      - wait: 1 failover
+
   # Starts the nodes that are down, as a supervisor would.
   restart-crashed:
     steps:
@@ -432,7 +451,7 @@ procedures:
 
   await-nodes:
     steps:
-      - for-each: { N: "L, peers(L)" }
+      - for-each: { N: "L, others(L)" }
         do:
           - wait: ready(N) or exited(N)
             within: 10 failovers

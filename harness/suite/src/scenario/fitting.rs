@@ -9,7 +9,7 @@ use stores::described::Keeps;
 use super::calls::StoreCalls;
 use super::failovers::{self, FAILOVER_NS_MIN};
 use super::outline::{self, ParsedScenario, SITUATION};
-use super::{Case, Fitted, Majority, SECTION, ScenarioSource, Situation, Topic, Unfit, size};
+use super::{Case, Fitted, Majority, SECTION, ScenarioSource, Situation, Topic, Unfit, bindings, size};
 use crate::adapt::{self, entry_mut, scalar_at};
 use crate::diagnostics::{Diagnostic, Diagnostics, Problems, SourceSpan};
 use crate::entries::{SystemEntry, Vocabulary};
@@ -98,6 +98,9 @@ impl Fitter<'_> {
             let why = "the store file describes no transactions. If the store has them, add `txn` or `sql` under `client`";
             return Err(Unfit::Unsupported(why.to_owned()));
         }
+        if situation.role.is_some() && store.facts.is_data_role_unknown() {
+            return Err(Unfit::Keys(vec!["data-role".to_owned()]));
+        }
         let nodes = size::nodes(situation.size, &store.facts, self.replaced.nodes);
         let nodes = nodes.ok_or(Unfit::Size(situation.size))?;
         let failover_ns = self.replaced.failover_ns.or(store.facts.failover_ns).unwrap_or_default();
@@ -108,6 +111,7 @@ impl Fitter<'_> {
         case.keep(&mut root, &mut out);
         let mut notes = self.fit_to_store(&mut root, store, nodes, &mut out);
         self.fit_times(&mut root, store, failover_ns);
+        self.bind_nodes(&mut root, situation, store, nodes)?;
         let suite = decode::file(&root, self.sets, self.vocabulary, &mut out);
         let mut suite = match suite.and_then(|(_, mut suites)| suites.pop()) {
             Some(suite) if out.is_empty() => suite,
@@ -130,7 +134,7 @@ impl Fitter<'_> {
             notes
                 .push(format!("{} does not report its leader, so the fault hits any node", store.entry.name));
         }
-        let is_fault_tolerant = store.facts.serving(nodes).len() >= FAULT_TOLERANT_NODES;
+        let is_fault_tolerant = store.facts.replicas(nodes).len() >= FAULT_TOLERANT_NODES;
         let majority = if is_fault_tolerant { situation.majority } else { Majority::Lost };
         Ok(Fitted {
             suite,
@@ -219,6 +223,36 @@ impl Fitter<'_> {
         StoreCalls { store, workload: &kind }.fit(root, out);
         decode::drop_uncalled(root);
         notes
+    }
+
+    /// Adds the steps that bind the nodes of the cell's role and of its upgrade, and starts the latter in their old version.
+    fn bind_nodes(
+        &self,
+        root: &mut YamlNode,
+        situation: &Situation,
+        store: &SystemEntry,
+        size: u16,
+    ) -> Result<(), Unfit> {
+        let mut steps = Vec::new();
+        if let Some(role) = &situation.store_role {
+            steps.push(bindings::step(bindings::ROLE, &bindings::of_role(role, store, size)?));
+        }
+        if situation.versions.is_some() {
+            let mut out = Diagnostics::default();
+            let system = decode::only_system(root, self.sets, self.vocabulary, &mut out)
+                .ok_or_else(|| self.unfit(out))?;
+            steps.push(bindings::step(bindings::UPGRADED, &bindings::of_upgrade(situation, store, &system)?));
+            entry_mut(root, &["system"])
+                .into_iter()
+                .for_each(|system| self.set(system, "program", stores::version::OLD));
+        }
+        if let Some(YamlValue::List(own)) = entry_mut(root, &["steps"]).map(|steps| &mut steps.value) {
+            for mut step in steps.iter().filter_map(|text| tree::parse(text, &mut Diagnostics::default())) {
+                step.move_to(&self.place());
+                own.insert(0, step);
+            }
+        }
+        Ok(())
     }
 
     fn fit_times(&self, root: &mut YamlNode, store: &SystemEntry, failover_ns: u64) {

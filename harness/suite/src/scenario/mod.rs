@@ -4,6 +4,7 @@
 //! [`Suite`] for one store, so the usual reader checks it and the usual player runs it.
 //! Invariant: a cell is fitted whole or not at all. Only steps that are marked `optional` are ever left out.
 
+mod bindings;
 mod calls;
 mod cases;
 mod failovers;
@@ -21,7 +22,7 @@ pub use failovers::expanded as expand_failovers;
 pub use fitting::fit;
 pub(crate) use fitting::fit_all;
 pub use outline::outline;
-pub(crate) use outline::{FAULT_MODELS, HITS, MAJORITIES, ROLES, SIZES, TOPICS};
+pub(crate) use outline::{FAULT_MODELS, HITS, MAJORITIES, ROLES, SIZES, TOPICS, VERSIONS};
 pub use script::rule::NO_EFFECT;
 
 use crate::diagnostics::{Problems, StoreLack};
@@ -76,6 +77,12 @@ pub struct Situation {
     pub hits: Hits,
     /// The role of the node that the fault hits, if that matters.
     pub role: Option<TargetRole>,
+    /// The role of the store file that the fault hits, if it is not the one that holds the data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub store_role: Option<String>,
+    /// `None` unless the cluster begins with the old version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub versions: Option<Versions>,
     pub majority: Majority,
     /// Whether the fault is undone at once, as in a restart.
     pub is_brief: bool,
@@ -128,6 +135,16 @@ pub enum TargetRole {
     Follower,
 }
 
+/// What a cell does with the old version of a store.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Versions {
+    Upgrade,
+    /// The replicas of the data run both versions side by side.
+    Mixed,
+    Downgrade,
+}
+
 /// Whether a healthy, connected majority is left during the fault. Without one, a consistent store must stall.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
@@ -144,7 +161,7 @@ pub enum FaultModel {
     Outside,
 }
 
-/// The number of client-facing nodes that a cell needs.
+/// The number of replicas that a cell needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ClusterSize {
@@ -189,6 +206,8 @@ pub enum Unfit {
     Size(ClusterSize),
     /// The fault can end a node, and the store file says `keeps: nothing`.
     KeepsNothing,
+    /// The cell is about an upgrade, and no other version is known.
+    NoOldVersion,
     /// No key would help, for this reason.
     Unsupported(String),
     /// The scenario or a `--set` argument has a mistake.
@@ -236,6 +255,7 @@ impl fmt::Display for Unfit {
             Unfit::KeepsNothing => {
                 f.write_str("it can kill a node, and the store file says `keeps: nothing`")
             }
+            Unfit::NoOldVersion => f.write_str("it needs an old version under `upgrade` in the store file"),
             Unfit::Unsupported(why) => f.write_str(why),
             Unfit::Invalid(problems) => write!(f, "{problems}"),
         }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use super::{
     ClusterSize, FaultModel, Hits, Majority, Report, SECTION, Scenario, Situation, TargetRole, Topic,
-    WORST_CASE, WorstCase,
+    Versions, WORST_CASE, WorstCase,
 };
 use crate::decode::{both_languages, choice, one_of, possible};
 use crate::diagnostics::{Diagnostic, Diagnostics, Problems};
@@ -35,6 +35,11 @@ pub(crate) const SIZES: [(&str, ClusterSize); 6] = [
     ("5+", ClusterSize::FiveOrMore),
     ("even", ClusterSize::Even),
     ("single", ClusterSize::Single),
+];
+pub(crate) const VERSIONS: [(&str, Option<Versions>); 3] = [
+    ("upgrade", Some(Versions::Upgrade)),
+    ("mixed", Some(Versions::Mixed)),
+    ("downgrade", Some(Versions::Downgrade)),
 ];
 pub(super) const FLAGS: [(&str, bool); 2] = [("true", true), ("false", false)];
 
@@ -120,6 +125,9 @@ fn situation(cell: &YamlNode, out: &mut Diagnostics) -> Option<Situation> {
     let text = both_languages(&mut fields, out);
     let hits = one_of(&mut fields, "hits", Hits::One, HITS, out);
     let role = one_of(&mut fields, "role", None, ROLES, out);
+    let store_role =
+        fields.take("store-role").and_then(|entry| scalar(&entry.value, "the name of a role", out));
+    let versions = one_of(&mut fields, "versions", None, VERSIONS, out);
     let majority = one_of(&mut fields, "majority", Majority::Kept, MAJORITIES, out);
     let is_brief = one_of(&mut fields, "brief", false, FLAGS, out);
     let fault_model = one_of(&mut fields, "fault-model", FaultModel::Inside, FAULT_MODELS, out);
@@ -136,6 +144,8 @@ fn situation(cell: &YamlNode, out: &mut Diagnostics) -> Option<Situation> {
         text: text?,
         hits: hits?,
         role: role?,
+        store_role: store_role.map(|role| role.text.clone()),
+        versions: versions?,
         majority: majority?,
         is_brief: is_brief?,
         fault_model: fault_model?,

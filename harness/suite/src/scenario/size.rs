@@ -7,7 +7,7 @@ use stores::system::StoreFacts;
 
 use super::ClusterSize;
 
-/// The client-facing nodes of a cluster if nobody asks for another number.
+/// The replicas of a cluster if nobody asks for another number.
 const USUAL: u16 = 3;
 
 impl ClusterSize {
@@ -47,7 +47,7 @@ pub(super) fn nodes(size: ClusterSize, store: &StoreFacts, asked: Option<u16>) -
         }
         candidates.extend(&store.sizes);
     }
-    candidates.into_iter().find(|nodes| size.allows(store.serving(*nodes).len()))
+    candidates.into_iter().find(|nodes| size.allows(store.replicas(*nodes).len()))
 }
 
 #[cfg(test)]

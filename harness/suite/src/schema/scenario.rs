@@ -4,7 +4,7 @@ use serde_json::{Map, Value, json};
 
 use super::question::both;
 use super::{object, words};
-use crate::scenario::{FAULT_MODELS, HITS, MAJORITIES, OPTIONAL, ROLES, SIZES, TOPICS, WORST_CASE};
+use crate::scenario::{FAULT_MODELS, HITS, MAJORITIES, OPTIONAL, ROLES, SIZES, TOPICS, VERSIONS, WORST_CASE};
 
 /// The schema of a scenario, from that of a suite without a matrix.
 pub(super) fn scenario(alone: &Value) -> Value {
@@ -57,6 +57,11 @@ fn situation() -> Value {
     let keys = [
         ("hits", choice("How many nodes the fault hits.", &HITS)),
         ("role", choice("The role of the node that the fault hits.", &ROLES)),
+        (
+            "store-role",
+            json!({ "description": "The role of the store file that the fault hits.", "type": "string" }),
+        ),
+        ("versions", choice("How the versions of the nodes change.", &VERSIONS)),
         ("majority", choice("Whether a healthy majority is left during the fault.", &MAJORITIES)),
         ("brief", json!({ "description": "Whether the fault is undone at once.", "type": "boolean" })),
         ("fault-model", choice("Whether consensus promises to survive the fault.", &FAULT_MODELS)),

@@ -119,8 +119,8 @@ fn most_scenarios_fit_any_store() {
     let all = shipped().len();
     let usual = vocabulary();
     // The first start of the bundled node has a command of its own, so it is not crashed. Its members are given by address,
-    // and it cannot renew a lease. It has no transactions for the two scenarios on isolation.
-    assert_eq!(fitting(Replaced::default(), &usual), all - 5);
+    // and it cannot renew a lease. It has no transactions for the two scenarios on isolation, and no old version.
+    assert_eq!(fitting(Replaced::default(), &usual), all - 6);
     assert!(fitting(Replaced::store("etcd-gateway"), &usual) >= 45);
     for store in ["zookeeper", "nats", "redis-sentinel", "valkey-cluster", "patroni"] {
         assert!(fitting(Replaced::store(store), &usual) >= 35, "{store}");
@@ -132,7 +132,8 @@ fn most_scenarios_fit_any_store() {
 
 #[test]
 fn every_scenario_has_its_labels_and_is_valid_by_the_schema() {
-    let vocabulary = vocabulary();
+    let mut vocabulary = vocabulary();
+    vocabulary.upgrade_from("raftkv", &["/old/raftcheck".to_owned()]).unwrap();
     let schema = crate::schema(&vocabulary);
     let control = ("control".to_owned(), scenario::CONTROL.to_owned());
     for (name, text) in shipped().into_iter().chain([control]) {

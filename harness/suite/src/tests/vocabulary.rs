@@ -158,6 +158,7 @@ fn raftkv() -> SystemEntry {
         build: &any_system,
         description: None,
         file: None,
+        old_version: None,
     }
 }
 
@@ -180,6 +181,7 @@ fn etcd() -> SystemEntry {
         build: &any_system,
         description: None,
         file: None,
+        old_version: None,
     }
 }
 

@@ -54,6 +54,7 @@ pub(in crate::cli) fn subject(
         store: name,
         vocabulary,
         sets: sets.to_vec(),
+        upgrade_from: Vec::new(),
         nodes,
         outage_limit_ms: answers::DEFAULT_OUTAGE_LIMIT_MS,
     })
@@ -62,7 +63,12 @@ pub(in crate::cli) fn subject(
 pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
     let mut subject = subject(args.store.as_deref(), &args.set, args.nodes)?;
     subject.outage_limit_ms = args.outage_limit.unwrap_or(subject.outage_limit_ms);
-    let index = BlackBoxIndex::read()?;
+    if !args.upgrade_from.is_empty() {
+        let store = subject.store.as_deref().unwrap_or(::stores::registry::BUNDLED.name);
+        subject.vocabulary.upgrade_from(store, &args.upgrade_from).map_err(Failure::usage)?;
+        subject.upgrade_from.clone_from(&args.upgrade_from);
+    }
+    let index = BlackBoxIndex::read()?.with_rows(subject.role_rows()?);
     let query = args.query.join(" ");
     let is_list =
         args.list || (query.trim().is_empty() && !args.all && args.group.is_none() && args.browse.is_none());
@@ -74,6 +80,7 @@ pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
         select::of_group(&index, &choose::of_group(group)?)
     } else if let Some(question) = select::by_row_id(&index, query.trim())
         .or_else(|| select::by_title(&index, &query))
+        .map_or_else(|| select::of_role(&index, &query, args), |question| Ok(Some(question)))?
         .or_else(|| select::broad(&index, query.trim()))
     {
         vec![question]

@@ -9,7 +9,8 @@ use suite::scenario::Hits;
 use util::exit::Failure;
 
 use crate::catalogue::black_box::{BlackBoxIndex, BroadQuestion, Relation};
-use crate::catalogue::{Affected, Catalogue};
+use crate::catalogue::{Affected, Catalogue, RoleFault};
+use crate::cli::ask::Args;
 use crate::cli::ask::choose::Chosen;
 
 /// A larger cluster is started only if `--nodes` asks for it.
@@ -80,6 +81,28 @@ pub(super) fn by_title(index: &BlackBoxIndex, query: &str) -> Option<Question> {
         |row: &&Row| [&row.title.en, &row.title.zh].iter().any(|title| letters(title) == letters(query));
     let scenario = &index.rows().iter().find(is_title)?.question;
     Some(Question::new(scenario, Relation::Same, index.rows_of(scenario)))
+}
+
+/// The rows of the role of the store file that these words aim at. It fails if no such row has their fault.
+pub(super) fn of_role(index: &BlackBoxIndex, query: &str, args: &Args) -> Result<Option<Question>, Failure> {
+    let Some((role, fault, mut rows)) = index.role_in(query) else { return Ok(None) };
+    let id = rows[0].question.clone();
+    match fault {
+        RoleFault::Cell(cell) if args.cell.is_empty() => {
+            // A role with one node has no row for one of several.
+            let cell = if rows.iter().any(|row| row.situation.cell == cell) { cell } else { "down" };
+            rows.retain(|row| row.situation.cell == cell);
+        }
+        RoleFault::Cell(_) | RoleFault::Any => {}
+        RoleFault::Other => {
+            return Err(Failure::usage(format!(
+                "no question aims this fault at the role `{role}`\n  to see it crash, get cut off and restart: {}\n  \
+                 for any other fault, write a suite with `role: {role}` in that fault",
+                args.command(&id)
+            )));
+        }
+    }
+    Ok(Some(Question::new(&id, Relation::Same, rows)))
 }
 
 /// The broad question that has this name, or that these words ask.

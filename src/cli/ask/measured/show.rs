@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use answers::{Answer, AnswerVerdict, Calibration, Violation};
+use answers::{Answer, AnswerVerdict, Calibration, Row, Violation};
 use checker::history::visible;
 use checker::verdict::counted;
 use report::Style;
@@ -177,11 +177,22 @@ fn block(mark: &str, situation: &str, lines: &[String], language: Language) -> S
 /// The rows of a question for which nothing is run.
 pub(super) fn planned(answered: &Answered, language: Language) -> String {
     let mut text = String::new();
-    for row in &answered.question.rows {
+    let answer_to = |row: &Row| answered.answers.iter().find(|answer| answer.id() == row.id());
+    let mut rows = answered.question.rows.iter().peekable();
+    while let Some(row) = rows.next() {
         let situation = row.situation.text.text(language);
-        text += &match answered.answers.iter().find(|answer| answer.id() == row.id()) {
+        text += &match answer_to(row) {
             Some(answer) => {
-                block(&mark(answer.verdict, language), situation, &answer.sentences(language), language)
+                // Adjacent rows that have the same reason share it.
+                let lines = answer.sentences(language);
+                let next = rows.peek().and_then(|row| answer_to(row));
+                let is_shared = next.is_some_and(|next| next.sentences(language) == lines);
+                block(
+                    &mark(answer.verdict, language),
+                    situation,
+                    if is_shared { &[] } else { &lines },
+                    language,
+                )
             }
             None => block(
                 &localized!(language, "将运行", "would run"),

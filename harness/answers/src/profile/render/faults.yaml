@@ -49,6 +49,9 @@ kinds:
   - en: membership change
     zh: 成员变更
     rows: [add-empty-server, config-change-in-partition, remove-leader-step-down, removed-server-disrupts, replace-node-order]
+  - en: upgrade
+    zh: 升级
+    rows: [rolling-upgrade]
   - en: leader transfer
     zh: leader 转移
     rows: [leader-transfer]

@@ -1,0 +1,76 @@
+//! Other versions of a store: `upgrade:` of a store file, and the entries of `programs:` in a suite.
+
+use stores::described::Description;
+use stores::version::{Upgrade, Version};
+use yaml::diagnostics::{Diagnostic, Diagnostics};
+use yaml::fields::{Fields, scalar};
+use yaml::tree::{MapEntry, YamlNode, YamlValue};
+
+use super::forms::{Custom, Flag, Text};
+use super::key::{Key, key, keys};
+use super::shape::{either, map, text};
+
+keys! {
+    /// The keys of `upgrade`.
+    pub(crate) fn upgrade_keys;
+
+    /// The old version: the settings in which it differs, or the path of its program. `--upgrade-from` replaces it.
+    const FROM: Key<Custom> = key("from", Custom(|| either(text(), map(text()))));
+
+    /// The only role that is upgraded. By default, each role is whose start the version changes.
+    const ROLE: Key<Text> = key("role", Text);
+
+    /// With `false`, the way back to the old version is not promised, and is not tested.
+    const DOWNGRADE: Key<Flag> = key("downgrade", Flag);
+}
+
+/// `store` has all other keys of the file.
+pub(crate) fn read(entry: &MapEntry, store: &Description, out: &mut Diagnostics) -> Option<Upgrade> {
+    let mut fields = Fields::new(&entry.value, "`upgrade`", out)?;
+    let mut from = Version { role: ROLE.read(&mut fields, out), ..Version::default() };
+    match FROM.take(&mut fields).map(|from| &from.value) {
+        Some(node) if matches!(node.value, YamlValue::Map(_)) => from.settings = settings(node, out)?,
+        Some(node) => from.path = path(node, out),
+        None => {}
+    }
+    let is_one_way = DOWNGRADE.read(&mut fields, out) == Some(false);
+    fields.finish(out);
+    if let Some(mistake) = store.mistake_in_version(&from) {
+        out.push(Diagnostic::new(entry.value.place.clone(), mistake));
+    }
+    Some(Upgrade { from, is_one_way })
+}
+
+/// `PATH`, or `{ path: PATH, settings: { NAME: VALUE }, role: ROLE, get: COMMAND }`.
+pub fn read_version(entry: &MapEntry, out: &mut Diagnostics) -> Option<Version> {
+    if !matches!(entry.value.value, YamlValue::Map(_)) {
+        return Some(Version { path: Some(path(&entry.value, out)?), ..Version::default() });
+    }
+    let before = out.len();
+    let owner = format!("the program `{}`", entry.key);
+    let mut fields = Fields::new(&entry.value, owner, out)?.at(entry.key_place.clone());
+    let settings = fields.take("settings").and_then(|entry| settings(&entry.value, out)).unwrap_or_default();
+    let given = match settings.is_empty() {
+        true => fields.require("path", "path: builds/store-1.0", out),
+        false => fields.take("path"),
+    };
+    let path = given.and_then(|entry| path(&entry.value, out));
+    let [role, get] = ["role", "get"].map(|name| key(name, Text).read(&mut fields, out));
+    fields.finish(out);
+    (out.len() == before).then_some(Version { path, settings, role, get })
+}
+
+fn path(node: &YamlNode, out: &mut Diagnostics) -> Option<std::path::PathBuf> {
+    let text = &scalar(node, "the path of a program", out)?.text;
+    if text.is_empty() {
+        out.push(Diagnostic::new(node.place.clone(), "this is no path"));
+    }
+    (!text.is_empty()).then(|| text.into())
+}
+
+fn settings(node: &YamlNode, out: &mut Diagnostics) -> Option<std::collections::BTreeMap<String, String>> {
+    Fields::new(node, "a set of settings", out)?;
+    let setting =
+        |entry: &MapEntry| Some((entry.key.clone(), scalar(&entry.value, "a value", out)?.text.clone()));
+    Some(node.entries().iter().filter_map(setting).collect())
+}
