@@ -161,6 +161,7 @@ class Bug:
     draft: str = ""
     by_design: bool = False
     untuned: bool = False
+    held_back: bool = False
     suite: str = ""
     shown_on: str = ""
     left_out: str = ""
@@ -232,6 +233,8 @@ def parse(text: str) -> Catalogue:
     for bug in bugs:
         if bug.mended in bug.versions:
             raise ValueError(f"{bug.store} {bug.mended} both has and fixes a bug: {bug.what}")
+        if bug.held_back and not bug.untuned:
+            raise ValueError(f"a held-back bug of {bug.store} is not `untuned`")
         if bug.shown_on and bug.shown_on not in bug.versions:
             raise ValueError(f"`shown_on` is not among the versions of a bug: {bug.what}")
         for version in filter(None, (*bug.versions, bug.mended)):

@@ -56,7 +56,10 @@ class Score:
     """The catalogue beside the results. `results` has each subject that was asked for, by name."""
 
     def __init__(self, catalogue: Catalogue, results: dict[str, Result]) -> None:
-        self.bugs = [bug for bug in catalogue.bugs if any(f"{bug.store}-{v}" in results for v in self.named(bug))]
+        bugs = [bug for bug in catalogue.bugs if any(f"{bug.store}-{v}" in results for v in self.named(bug))]
+        self.bugs = [bug for bug in bugs if not bug.held_back]
+        # These are only counted, so that the table does not tell its reader what they are.
+        self.held_back = [bug for bug in bugs if bug.held_back]
         self.results = results
         self.traced = [
             (subject, group, catalogue.bug_of(subject, group))
@@ -147,6 +150,11 @@ class Score:
         names.sort(key=lambda name: -shares[name])
         return [f"* {name}: {counted(bugs[name], 'bug')} in {100 * shares[name]:.0f} % of the time" for name in names]
 
+    def held_back_total(self) -> list[str]:
+        sought = [bug for bug in self.held_back if bug.counts and self.sought(bug)]
+        found = sum(bool(self.groups(bug, *bug.versions)) for bug in sought)
+        return [f"* Held-back bugs found, which are counted apart: {found} of {len(sought)}"] if sought else []
+
     def totals(self) -> list[str]:
         sought = [bug for bug in self.bugs if bug.counts and self.sought(bug)]
         found = self.found()
@@ -164,6 +172,7 @@ class Score:
             f"* Bugs found that are not by design: {len(found)} of {len(sought)}, in {stores}",
             *(f"  * {name}: {sum(bug in found for bug in bugs)} of {len(bugs)}" for name, bugs in origins.items() if bugs),
             f"* Wrong answers or lost writes among them: {len(wrong)}",
+            *self.held_back_total(),
             f"* Findings whose suite has at most {HANDY_STEPS} steps, and fails at least half of its runs: {handy} of {len(shown)}",
             f"* The most findings for one bug in one hunt: {most}",
         ]

@@ -139,6 +139,10 @@ class Matching(unittest.TestCase):
             with self.subTest(wrong), self.assertRaises(ValueError):
                 known_bugs.parse(TEXT.replace(right, wrong))
 
+    def test_a_held_back_bug_must_be_untuned(self) -> None:
+        with self.assertRaisesRegex(ValueError, "untuned"):
+            known_bugs.parse(TEXT + "held_back = true")
+
     def test_the_shipped_catalogue_names_shipped_stores(self) -> None:
         for subject in known_bugs.load().subjects:
             self.assertTrue((STORES.parent / f"stores/files/{subject.store}.yaml").exists())
@@ -182,6 +186,18 @@ class Table(unittest.TestCase):
         self.assertIn("  * Reported by others, and never used to tune the search: 1 of 1", lines)
         self.assertIn("* Findings whose suite has at most 10 steps, and fails at least half of its runs: 1 of 1", lines)
         self.assertTrue(lines[lines.index("### Left out of the score") + 2].endswith("No check sees it."))
+
+    def test_held_back_bugs_are_counted_apart_and_never_named(self) -> None:
+        text = TEXT.replace('what = "Lost."', 'what = "Lost."\nuntuned = true\nheld_back = true') + "untuned = true"
+        for groups, found in [([group()], 1), ([], 0)]:
+            scored = Score(known_bugs.parse(text), {"kv-1": Result(groups)})
+            table = scored.markdown()
+            self.assertIn(f"* Held-back bugs found, which are counted apart: {found} of 1", table.splitlines())
+            self.assertIn("  * Reported by others, and never used to tune the search: 0 of 1", table.splitlines())
+            self.assertEqual(scored.found(), [])
+            for words in ["Lost.", "issues/7", "### Not traced"]:
+                self.assertNotIn(words, table)
+        self.assertNotIn("Held-back", Score(KNOWN, {"kv-1": Result([group()])}).markdown())
 
     def test_a_bug_that_is_left_out_has_no_row_although_a_finding_fits_it(self):
         text = TEXT.replace('what = "Lost."', 'what = "Lost."\nleft_out = "It has no suite."')
