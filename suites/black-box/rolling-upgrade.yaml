@@ -70,6 +70,15 @@ procedures:
       - call: await-return
         with: { node: node }
 
+  # An incompatibility may depose a leader, and must not earn a pass by that.
+  note-lost-leadership:
+    steps:
+      - if: crashed() = {}
+        then:
+          - wait: 1ms
+            label: no_effect
+            note: The leader lost its leadership without a fault, while the nodes had different versions.
+
   # The leader `node` is down, and is started last.
   read-at-successor:
     takes: [node]
@@ -95,6 +104,8 @@ matrix:
       - call: upgrade-all
       - wait: 100ms
         label: healed
+      # The clients get the time to call each function of the new version.
+      - wait: 2s
       - call: read-updates
   - cell: old-leader
     situation:
@@ -135,6 +146,8 @@ matrix:
           - call: hand-over
             with: { node: L }
             label: handed_over
+        else:
+          - call: note-lost-leadership
       - wait: 100ms
         label: healed
       - call: read-updates
@@ -167,9 +180,8 @@ matrix:
       - *find-leader
       - repeat: 4
         optional: true
-        until: Old - P = Old or crashed() != {}
         do:
-          - if: Old - P != Old and role(P) = leader
+          - if: Old - P != Old and crashed() = {} and role(P) = leader
             then:
               - call: hand-over
                 with: { node: P }
@@ -208,6 +220,8 @@ matrix:
             else:
               - wait: 1ms
                 label: old_never_led
+        else:
+          - call: note-lost-leadership
       - wait: 100ms
         label: healed
       - call: read-updates

@@ -79,7 +79,7 @@ def call(function, key, value):
     """The status and the answer of a client's call."""
     if has("shard-needs-all") and is_stranded(key):
         return BUSY
-    if is_retired():
+    if is_retired() or (function == "delete" and has("drops-deletes") and not IS_OLD_VERSION):
         return BUSY
     if has("sulks") and os.path.exists(f"{DATA}/sulking"):
         return BUSY

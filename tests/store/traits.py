@@ -162,6 +162,7 @@ BUGS = {
     "overstates-length": "A page of a set is one byte shorter than its header says. This needs `no-length`.",
     # The process, in node.py. The last six begin with the action `break`.
     "botches-shutdown": "After SIGTERM the node leaves a file that keeps it from starting.",
+    "drops-deletes": "The new version refuses every delete.",
     "forgets-member": "The node does not list the last member.",
     "forgets-removal": "The node lists the members of its first start.",
     "founds-again": "If n1 restarts without its data, it founds a new cluster of its own.",

@@ -203,11 +203,7 @@ impl Examiner {
         }
         if answer.verdict != AnswerVerdict::NotTested {
             answer.notes.extend(limits(fitted));
-            let record = judgement.recorded.record.as_ref();
-            let versions = record.and_then(|record| judge::versions_of_nodes(&judgement.plan, record));
-            answer
-                .notes
-                .extend(versions.map(|Bilingual { en, zh }| Bilingual { en: en + ".", zh: zh + "。" }));
+            answer.notes.extend(crate::notes::of_run(&judgement));
         }
         Ok(answer)
     }

@@ -12,6 +12,7 @@ mod host;
 mod injected;
 mod isolation;
 mod nodes;
+mod notes;
 mod observation;
 pub mod profile;
 mod rows;

@@ -277,7 +277,11 @@ fn no_fault(judgement: &Judgement, unsynced: Option<&UnsyncedWrites>) -> Option<
     }
     // That a fault of syncs has met none is an answer, if the store has acknowledged writes meanwhile.
     let is_answered = |id| unsynced.is_some_and(|unsynced| id == Some(unsynced.fault));
-    for span in recorded.faults.spans.iter().filter(|span| !is_answered(span.id)) {
+    // A version that changes no file in its start has no migration to interrupt. A note says so.
+    let is_migration =
+        |kind: &str| kind == rundir::CRASH_AT && !judgement.plan.suite.system.programs.is_empty();
+    for span in recorded.faults.spans.iter().filter(|span| !is_answered(span.id) && !is_migration(&span.kind))
+    {
         if let Some(Effect::None(why)) = span.undone.as_ref().map(|undone| &undone.effect) {
             return Some(NotTested::NoEffect { why: format!("{} {}: {why}", span.kind, span.target) });
         }

@@ -440,8 +440,8 @@ fn stall(kind: Stall, service: &Service, language: Language) -> String {
         ),
         Stall::WithoutProxy => localized!(
             language,
-            "故障期间没有可用的代理，客户端无法访问数据。",
-            "No proxy was left during the fault, so the clients could not reach the data."
+            "故障期间没有代理能访问数据，所以客户端也不能。",
+            "No proxy could reach the data during the fault, so the clients could not either."
         ),
         Stall::DespiteMajority if is_long => localized!(
             language,
@@ -490,8 +490,8 @@ fn recovery(numbers: &Numbers, language: Language) -> String {
         }
         (Some(Recovery::AfterNodeRepair), _) => localized!(
             language,
-            "节点需要存储文件中 `repair` 所写的人工步骤，raftcheck 立即执行了它。实际的中断还要加上运维人员的响应时间。",
-            "A node needed the operator's step under `repair`, which raftcheck ran at once. A real outage also lasts until someone does that."
+            "raftcheck 立即对节点执行了 `repair` 所写的人工步骤。需要这一步的节点在有人执行之前不能提供服务。",
+            "raftcheck ran the operator's step under `repair` for a node, at once. A node that needs that step is out until someone does it."
         ),
         (Some(Recovery::AfterRepair), _) => localized!(
             language,

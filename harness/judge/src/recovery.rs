@@ -5,6 +5,7 @@
 //! undecided, and so is one of reads or of a node that no longer wait has confirmed.
 
 mod absent_nodes;
+mod functions;
 mod node_repairs;
 
 use std::collections::BTreeSet;
@@ -152,6 +153,9 @@ fn after_healing(suite: &Suite, recorded: &RecordedRun, record: &RunRecord, heal
             Some(excuse) => undecided(excuse),
             None => absent_nodes::verdict(suite, record, &absent, healed),
         };
+    }
+    if let Some(violation) = functions::lost_function(recorded, record) {
+        return violation;
     }
     if let Some(doubt) = node_repairs::doubt(record) {
         return undecided(doubt);

@@ -26,6 +26,11 @@ keys! {
 
 /// `store` has all other keys of the file.
 pub(crate) fn read(entry: &MapEntry, store: &Description, out: &mut Diagnostics) -> Option<Upgrade> {
+    if matches!(entry.value.value, YamlValue::Scalar(_)) {
+        let help = "write `upgrade: { from: PROGRAM }`, or `upgrade: { from: { SETTING: VALUE } }`";
+        out.push(Diagnostic::new(entry.value.place.clone(), "`upgrade` is a map").help(help));
+        return None;
+    }
     let mut fields = Fields::new(&entry.value, "`upgrade`", out)?;
     let mut from = Version { role: ROLE.read(&mut fields, out), ..Version::default() };
     match FROM.take(&mut fields).map(|from| &from.value) {

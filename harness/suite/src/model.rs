@@ -355,6 +355,13 @@ impl Expect {
 }
 
 impl Suite {
+    /// The functions that its clients call.
+    pub fn functions(&self) -> Vec<&'static str> {
+        workloads::find(&self.workload.kind)
+            .map(|kind| (kind.functions)(&self.workload.settings))
+            .unwrap_or_default()
+    }
+
     /// The name, and that of the cell after a `/`; also the directory of its runs.
     pub fn title(&self) -> String {
         match &self.cell {

@@ -26,7 +26,7 @@ impl SystemUse {
     }
 
     /// The value of a setting of a store file, also if it is the default.
-    pub(crate) fn setting(&self, name: &str) -> Option<&String> {
+    pub fn setting(&self, name: &str) -> Option<&String> {
         let default =
             || self.described.as_ref()?.settings.iter().find(|setting| setting.name == name)?.values.first();
         self.chosen(name).or_else(default)

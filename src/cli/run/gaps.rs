@@ -76,7 +76,7 @@ fn add_suites(report: &mut GateReport, own: &[&LoadedSuite], store: &StoreFacts)
 
 fn add_functions(report: &mut GateReport, args: &Args, own: &[&LoadedSuite], store: &StoreFacts) {
     let with_clients = own.iter().filter(|loaded| loaded.part != GatePart::Rule);
-    let called: BTreeSet<&str> = with_clients.flat_map(|loaded| optional::functions(&loaded.suite)).collect();
+    let called: BTreeSet<&str> = with_clients.flat_map(|loaded| loaded.suite.functions()).collect();
     let why = if args.workload.is_some() { "leave `--workload` out" } else { HUNT };
     for function in store.ops.iter().filter(|function| !called.contains(*function)) {
         report.add_gap(format!("`{function}`"), why);

@@ -30,27 +30,33 @@ pub(super) fn suites(args: &Args, named: &[LoadedSuite]) -> Result<Vec<LoadedSui
     let mut added = Vec::from_iter(
         read(POWER_FAILURES, args.workload.as_deref()).filter(|disk| disk.suite.faults.is_some()),
     );
-    let mut called: BTreeSet<&str> = named.iter().flat_map(|loaded| functions(&loaded.suite)).collect();
+    let mut called: BTreeSet<&str> = named.iter().flat_map(|loaded| loaded.suite.functions()).collect();
+    added.extend(upgrades(args, None, &store_name, &vocabulary)?);
     for kind in workloads::registry().iter().filter(|_| args.workload.is_none()) {
         let Some(mut loaded) = read(FOR_WORKLOADS, Some(kind.name)) else { continue };
-        let own = functions(&loaded.suite);
+        let own = loaded.suite.functions();
         if own.iter().any(|function| !called.contains(function)) {
             called.extend(own);
             loaded.suite.cell = Some(kind.name.to_owned());
             added.push(loaded);
+            added.extend(upgrades(args, Some(kind.name), &store_name, &vocabulary)?);
         }
     }
-    added.extend(upgrades(args, &store_name, &vocabulary)?);
     Ok(added)
 }
 
-/// The cells of the question about an upgrade, if the store file names an old version.
-fn upgrades(args: &Args, store: &str, vocabulary: &Vocabulary) -> Result<Vec<LoadedSuite>, Failure> {
+/// The cells of the question about an upgrade, if the store file names an old version. A `further` workload gets only the first one.
+fn upgrades(
+    args: &Args,
+    further: Option<&str>,
+    store: &str,
+    vocabulary: &Vocabulary,
+) -> Result<Vec<LoadedSuite>, Failure> {
     if vocabulary.system(store).is_none_or(|store| store.old_version.is_none()) {
         return Ok(Vec::new());
     }
-    let replaced =
-        Replaced { workload: args.workload.as_deref(), nodes: args.nodes, ..Replaced::store(store) };
+    let workload = further.or(args.workload.as_deref());
+    let replaced = Replaced { workload, nodes: args.nodes, ..Replaced::store(store) };
     let loaded = |row: answers::Row| {
         let source = ScenarioSource {
             file: UPGRADE,
@@ -58,23 +64,19 @@ fn upgrades(args: &Args, store: &str, vocabulary: &Vocabulary) -> Result<Vec<Loa
             cell: &row.situation.cell,
             case: Case::Worst,
         };
+        let mut suite = scenario::fit(replaced, source, &args.set, vocabulary).ok()?.suite;
+        suite.cell = further.map(str::to_owned).or(suite.cell);
         Some(LoadedSuite {
             file: UPGRADE.to_owned(),
             word: UPGRADE.to_owned(),
             text: row.text.into(),
-            suite: scenario::fit(replaced, source, &args.set, vocabulary).ok()?.suite,
+            suite,
             is_found: false,
-            part: GatePart::Optional(load::options(args.nodes, None, args.workload.as_deref())),
+            part: GatePart::Optional(load::options(args.nodes, None, workload)),
         })
     };
-    Ok(answers::rows()?.into_iter().filter(|row| row.question == UPGRADE).filter_map(loaded).collect())
-}
-
-/// The functions that the clients of a suite call.
-pub(super) fn functions(suite: &Suite) -> Vec<&'static str> {
-    workloads::find(&suite.workload.kind)
-        .map(|kind| (kind.functions)(&suite.workload.settings))
-        .unwrap_or_default()
+    let rows = answers::rows()?.into_iter().filter(|row| row.question == UPGRADE);
+    Ok(rows.take(if further.is_some() { 1 } else { usize::MAX }).filter_map(loaded).collect())
 }
 
 /// `None` if the store cannot run it.

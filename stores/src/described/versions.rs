@@ -64,6 +64,14 @@ impl Description {
             return Some(format!("{} has no role `{role}`", self.name));
         }
         let version = self.version_as_settings(version.clone());
+        let known = Vec::from_iter(self.settings.iter().map(|setting| setting.name.as_str()));
+        if let Some(name) = version.settings.keys().find(|name| !known.contains(&name.as_str())) {
+            let advice = match known.join("`, `").as_str() {
+                "" => "Declare it under `settings`".to_owned(),
+                names => format!("Its settings are `{names}`"),
+            };
+            return Some(format!("{} has no setting `{name}`. {advice}", self.name));
+        }
         let settings = Vec::from_iter(version.settings.clone());
         if let Err(mistake) = Described::new(self.clone(), &settings) {
             return Some(mistake);

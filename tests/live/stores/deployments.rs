@@ -88,5 +88,21 @@ fn a_version_is_a_setting_of_one_role_and_the_result_names_it() {
         [&writes(1), "restart: { node: [n2, n4], program: old }", "put: { via: leader, key: k, value: 1 }"];
     let steps = [&steps[..], &["restart: { node: n2, program: own }"]].concat();
     let run = store.steps(&steps).run().exits(0);
-    run.notes("n1 n3 ran `own`; n2 ran `own`, then `old` (version=old), then `own`");
+    run.notes("n1 n3 ran `own` (version=new); n2 ran `own`, then `old` (version=old), then `own`");
+}
+
+#[test]
+fn a_function_that_the_new_version_refuses_has_not_recovered() {
+    let store = twin("register, keys: 1, mix: { read: 1, write: 1, delete: 2 }")
+        .replace("settings: {", "settings: { version: [new, old],");
+    let store = store.environment("VERSION: '{version}'").store("upgrade: { from: { version: old } }");
+    let steps = [
+        "restart: { node: n1, program: old }",
+        &writes(10),
+        "restart: { node: n1, program: own }",
+        &writes(20),
+    ];
+    let store = store.steps(&steps);
+    store.run().exits(0);
+    store.bugs("drops-deletes").run().exits(1).done.prints("`delete` no longer works");
 }

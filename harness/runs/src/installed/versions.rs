@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use stores::described::UNKNOWN_VERSION;
-use stores::version::OWN;
+use stores::version::{OWN, Version};
 use suite::SystemUse;
 
 use super::ProbeError;
@@ -34,8 +34,17 @@ impl Runner {
             let is_telling = |report: &String| !own.is_empty() && report != own;
             (name.clone(), report.filter(is_telling).unwrap_or_else(|| version.to_string()))
         }));
-        if !labels.is_empty() && !own.is_empty() && own != UNKNOWN_VERSION {
-            labels.insert(OWN.to_owned(), own.to_owned());
+        // A version that goes by its settings is set against the store's own values of these.
+        let by_settings =
+            system.programs.iter().filter(|(name, version)| labels.get(*name) == Some(&version.to_string()));
+        let names = by_settings.flat_map(|(_, version)| version.settings.keys());
+        let settings = names.filter_map(|name| Some((name.clone(), system.setting(name)?.clone()))).collect();
+        let label = match (Version { settings, ..Version::default() }).to_string() {
+            settings if !settings.is_empty() => settings,
+            _ => own.to_owned(),
+        };
+        if !labels.is_empty() && !label.is_empty() && label != UNKNOWN_VERSION {
+            labels.insert(OWN.to_owned(), label);
         }
         labels
     }
