@@ -56,9 +56,19 @@ impl Cluster {
         self.points.as_ref().map(|registry| registry.passes()).unwrap_or_default()
     }
 
+    /// When the nodes of each armed crash point first came to each point, oldest first.
+    pub fn first_passes(&self) -> Vec<(Instant, String)> {
+        self.points.as_ref().map(|registry| registry.first_passes()).unwrap_or_default()
+    }
+
     /// All hits of crash points, oldest first.
     pub fn crash_point_hits(&self) -> Vec<CrashPointHit> {
         self.points.as_ref().map(|registry| registry.hits()).unwrap_or_default()
+    }
+
+    /// From now on, `report` gets each node as soon as one of its calls is held. Only the first reporter counts.
+    pub fn report_holds(&self, report: impl Fn(NodeId) + Send + Sync + 'static) {
+        self.hold_reporter.get_or_init(|| Box::new(report));
     }
 
     /// Says that the new cluster has answered its first calls.
@@ -122,16 +132,18 @@ impl Cluster {
 
 impl Injector {
     async fn run(mut self) -> Vec<CrashPointHit> {
-        let mut hits = Vec::new();
+        let (mut hits, mut strikes) = (Vec::new(), 0);
         while let Some(first) = self.next_arrival().await {
-            let caught = self.gather(first).await;
+            let mut caught = self.gather(first).await;
+            let hold = self.hold_first(&mut caught).await;
             let hit = self.inject(caught).await;
             let victims = hit.as_ref().map(|hit| hit.nodes.clone()).unwrap_or_default();
-            if let Some((hit, registry)) = hit.zip(self.cluster.points.as_ref()) {
-                registry.note(hit.clone());
+            strikes += u64::from(hold.is_some() || hit.is_some());
+            for hit in hold.into_iter().chain(hit) {
+                self.cluster.points.iter().for_each(|registry| registry.note(hit.clone()));
                 hits.push(hit);
             }
-            let has_more = (hits.len() as u64) < self.armed.strikes;
+            let has_more = strikes < self.armed.strikes;
             if !has_more {
                 self.entries.clear();
             }
@@ -209,6 +221,32 @@ impl Injector {
         arrived.into_iter().filter_map(with_process).collect()
     }
 
+    /// Lets the calls of these nodes wait. Returns early if the crash point is disarmed.
+    async fn hold(&mut self, caught: &[Caught]) {
+        for (arrival, _) in caught {
+            self.cluster.hold_reporter.get().into_iter().for_each(|report| report(arrival.node));
+        }
+        self.wait(Duration::from_millis(self.armed.held_ms())).await;
+    }
+
+    /// Holds the calls before another fault, if that was asked for. It keeps those that still wait then, unless the crash point was
+    /// disarmed meanwhile.
+    async fn hold_first(&mut self, caught: &mut Vec<Caught>) -> Option<CrashPointHit> {
+        let (first, _) = caught.first().filter(|_| self.armed.hold_ms > 0)?;
+        let hit = CrashPointHit {
+            at: Instant::now(),
+            point: first.point.clone(),
+            stage: first.stage,
+            nodes: caught.iter().map(|(arrival, _)| arrival.node).collect(),
+            effect: CrashEffect::Hold,
+            side: Side::Before,
+            losses: Vec::new(),
+        };
+        self.hold(caught).await;
+        caught.retain(|(arrival, _)| arrival.held.is_waiting() && !self.arrivals.is_closed());
+        Some(hit)
+    }
+
     /// `None` if there was no process to inject the fault into.
     async fn inject(&mut self, caught: Vec<Caught>) -> Option<CrashPointHit> {
         let (point, stage) = caught.first().map(|(first, _)| (first.point.clone(), first.stage))?;
@@ -244,7 +282,7 @@ impl Injector {
                 ready.retain(|(arrival, _)| arrival.held.call().is_some_and(HeldCall::fail));
                 self.erred.extend(ready.iter().map(|(arrival, process)| (arrival.node, Arc::clone(process))));
             }
-            CrashEffect::Hold => self.wait(Duration::from_millis(self.armed.down_ms)).await,
+            CrashEffect::Hold => self.hold(&ready).await,
         }
         for (arrival, process) in &ready {
             match effect {

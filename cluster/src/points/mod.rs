@@ -116,6 +116,16 @@ pub struct ArmedCrashPoint {
     pub together_ms: u64,
     /// How long a node that was hit stays down, or how long its call waits.
     pub down_ms: u64,
+    /// How long a call waits before the fault is injected.
+    #[serde(default)]
+    pub hold_ms: u64,
+}
+
+impl ArmedCrashPoint {
+    /// How long a call that is caught waits.
+    pub(crate) fn held_ms(&self) -> u64 {
+        if self.blow == CrashEffect::Hold { self.down_ms } else { self.hold_ms }
+    }
 }
 
 /// What was injected at one crash point.
@@ -174,6 +184,7 @@ struct RegistryState {
     passes: BTreeMap<(String, Stage), u64>,
     armed_points: Vec<ArmedEntry>,
     hits: Vec<CrashPointHit>,
+    first_passes: Vec<(Instant, String)>,
     last: BTreeMap<NodeId, VecDeque<(Instant, String)>>,
 }
 
@@ -183,6 +194,8 @@ struct ArmedEntry {
     arrivals: mpsc::UnboundedSender<Arrival>,
     passed: u64,
     used: BTreeSet<String>,
+    /// The points that its nodes have come to.
+    seen: BTreeSet<String>,
     state: ArmedState,
 }
 
@@ -195,8 +208,12 @@ enum ArmedState {
 }
 
 impl ArmedEntry {
+    fn watches(&self, node: NodeId, stage: Stage) -> bool {
+        self.armed.nodes.contains(&node) && self.armed.stage.is_none_or(|wanted| wanted == stage)
+    }
+
     fn catches(&mut self, node: NodeId, point: &str, stage: Stage) -> bool {
-        if !self.armed.nodes.contains(&node) || self.armed.stage.is_some_and(|wanted| wanted != stage) {
+        if !self.watches(node, stage) {
             return false;
         }
         match &mut self.state {
@@ -234,6 +251,7 @@ impl CrashPointRegistry {
             passes: Default::default(),
             armed_points: Vec::new(),
             hits: Vec::new(),
+            first_passes: Vec::new(),
             last: Default::default(),
         })))
     }
@@ -241,7 +259,14 @@ impl CrashPointRegistry {
     /// Arms crash points. The receiver gets the calls that it catches, and is closed when it is disarmed.
     pub(crate) fn set(&self, armed: ArmedCrashPoint) -> mpsc::UnboundedReceiver<Arrival> {
         let (arrivals, receiver) = mpsc::unbounded_channel();
-        let set = ArmedEntry { armed, arrivals, passed: 0, used: BTreeSet::new(), state: ArmedState::Open };
+        let set = ArmedEntry {
+            armed,
+            arrivals,
+            passed: 0,
+            used: BTreeSet::new(),
+            seen: BTreeSet::new(),
+            state: ArmedState::Open,
+        };
         self.locked().armed_points.push(set);
         receiver
     }
@@ -267,6 +292,10 @@ impl CrashPointRegistry {
 
     pub(crate) fn hits(&self) -> Vec<CrashPointHit> {
         self.locked().hits.clone()
+    }
+
+    pub(crate) fn first_passes(&self) -> Vec<(Instant, String)> {
+        self.locked().first_passes.clone()
     }
 
     pub(crate) fn passes(&self) -> BTreeMap<(String, Stage), u64> {
@@ -302,6 +331,10 @@ impl CrashPointRegistry {
             last.pop_front();
         }
         last.push_back((Instant::now(), point.clone()));
+        let is_first = |set: &mut ArmedEntry| set.watches(node, stage) && set.seen.insert(point.clone());
+        if locked.first_passes.len() < POINTS_MAX && locked.armed_points.iter_mut().any(is_first) {
+            locked.first_passes.push((Instant::now(), point.clone()));
+        }
         let catching =
             locked.armed_points.iter_mut().find_map(|set| set.catches(node, &point, stage).then_some(set));
         let Some(set) = catching else { return false };

@@ -1,4 +1,4 @@
-//! What hunts have covered: crash points, and the faults in each situation and at each moment. It also carries the calibration to the next hunt.
+//! What hunts have covered: crash points, overlaps, and the faults in each situation and at each moment. It also carries the calibration to the next hunt.
 //!
 //! Invariant: the coverage in a result is that of its own episodes, so coverages add up. It steers the search, and never decides a verdict.
 
@@ -7,13 +7,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use checker::params::Params;
 use nemesis::settings;
 use rundir::plan::Plan;
-use rundir::{CrashPointHitRecord, FaultSpan, PointRecord, RunRecord};
+use rundir::{CrashEffect, CrashPointHitRecord, FaultSpan, PointRecord, RunRecord};
 use serde::{Deserialize, Serialize};
 use suite::{FaultPlan, FaultStep};
 
 use super::calibration::Calibration;
 use super::exercised::{add_counts, sum};
 use super::method::Method;
+use super::overlaps::ledger::Ledger;
 use super::situations::PairCounts;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -23,6 +24,8 @@ pub struct HuntCoverage {
     /// How often each fault has hit a node in each situation. A pair that the store allows is listed even with 0.
     #[serde(skip_serializing_if = "PairCounts::is_empty")]
     pub situations: PairCounts,
+    #[serde(skip_serializing_if = "Ledger::is_empty")]
+    pub overlaps: Ledger,
     /// In how many episodes a fault was injected after a moment: "vote, kill".
     pub pairs: BTreeMap<String, u64>,
     /// In how many episodes such a pair was planned, but did not happen.
@@ -121,7 +124,8 @@ impl HuntCoverage {
     }
 
     pub fn note_injections(&mut self, armed: &ArmedPoints<'_>, injections: &[CrashPointHitRecord]) {
-        for injection in injections {
+        // A hold leaves no half-written file, so it counts only in the table of overlaps.
+        for injection in injections.iter().filter(|injection| injection.how != CrashEffect::Hold) {
             let method =
                 Method { effect: injection.how, side: injection.side, is_together: armed.is_together };
             *self.point(&injection.point).hits.entry(method.key(injection.stage)).or_default() += 1;
@@ -159,6 +163,7 @@ impl HuntCoverage {
             add_counts(&mut mine.missed, theirs.missed);
         }
         self.situations.add(other.situations);
+        self.overlaps.add(other.overlaps);
         add_counts(&mut self.pairs, other.pairs);
         add_counts(&mut self.missed_pairs, other.missed_pairs);
         self.calibration = other.calibration.or(self.calibration.take());

@@ -6,7 +6,7 @@ use nemesis::traits::{CRASH_AT, timed_fault};
 use rand::RngExt;
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand_chacha::ChaCha12Rng;
-use rundir::{CrashEffect, Stage};
+use rundir::Stage;
 
 use super::coverage::{HuntCoverage, PointCoverage};
 use super::exercised::sum;
@@ -162,8 +162,6 @@ impl CrashPointChoice {
     pub fn step(&self, options: &EpisodeOptions, failover_ns: u64, random: &mut ChaCha12Rng) -> String {
         let time = |failovers: f64| units::duration_text(round(failovers * failover_ns as f64));
         let Method { effect, side, is_together } = self.method;
-        let down_failovers =
-            if effect == CrashEffect::Hold { &options.hold_failovers } else { &options.down_failovers };
         let together = if is_together {
             format!(", together: {}", time(options.together_failovers))
         } else {
@@ -175,7 +173,7 @@ impl CrashPointChoice {
             effect.word(),
             side.word(),
             self.injections,
-            time(random.random_range(down_failovers.clone())),
+            time(random.random_range(options.down_failovers.clone())),
             self.stage.word(),
         )
     }

@@ -4,6 +4,7 @@ pub mod plain;
 mod rounds;
 mod topic;
 mod transactions;
+mod windows;
 mod writes;
 
 use std::collections::BTreeSet;
@@ -26,6 +27,7 @@ use super::fault_patterns::{self, WITHIN_FAILOVERS, round};
 use super::grown::{AuditDraw, Start};
 use super::leases::{self, LeaseTimes};
 use super::options::{EpisodeOptions, SearchOptions};
+use super::overlaps::Window;
 use super::situations::{Pair, READ_ERROR};
 use super::subject::{FaultSource, Subject, can_spare_a_node};
 use super::topic::EpisodeTopic;
@@ -53,6 +55,8 @@ pub struct Guide {
     pub avoided: Vec<String>,
     /// If there are any, the episode is about these crash points.
     pub crash_points: Option<CrashPointChoice>,
+    /// If there are any, the episode consists of these windows.
+    pub windows: Vec<Window>,
     /// If there is one, the episode is about this topic, provided that the store can take it.
     pub topic: Option<EpisodeTopic>,
     /// If there are any, the episode has one round for each of these pairs.
@@ -86,7 +90,7 @@ pub fn draw(
     if subject.faults == FaultSource::AsWritten {
         return Ok(Some(Episode { suite: subject.suite().clone(), text: subject.text.clone() }));
     }
-    let has_aim = guide.crash_points.is_some() || !guide.rounds.is_empty();
+    let has_aim = guide.crash_points.is_some() || !guide.rounds.is_empty() || !guide.windows.is_empty();
     let count = if has_aim || guide.tried_pairs.is_empty() { 1 } else { options.candidates };
     // Of equally good candidates the last one is taken, which is that of stream 0.
     let candidates = (0..count).rev().filter_map(|stream| candidate(subject, seed, stream, guide, options));
@@ -131,7 +135,6 @@ fn candidate(
             _ if guide.workload.is_some() => return guide.workload.as_ref() == Some(&base.workload.kind),
             _ if guide.has_sized_values => value_sizes::takes_sizes(base),
             Some(EpisodeTopic::StuckLeader) => leases::has_leases(base),
-            Some(EpisodeTopic::DeposedLeader) => base.workload.kind == "register",
             None if guide.crash_points.is_none() => true,
             // Other workloads show more of what a crash point, a shutdown or a damaged file loses.
             _ => !leases::has_leases(base),
@@ -251,6 +254,8 @@ impl<'a> Draft<'a> {
     fn faults(&mut self, guide: &Guide, seed: u64, options: &SearchOptions) -> Option<FaultPlan> {
         let plan = if self.subject.faults == FaultSource::Mix {
             self.of_mix()?
+        } else if let Some(plan) = self.of_windows(&guide.windows, &options.overlaps) {
+            return Some(plan);
         } else if let Some(plan) = self.of_rounds(guide, &options.rounds) {
             return Some(plan);
         } else if let Some(plan) = guide.topic.and_then(|topic| self.of_topic(topic, guide, &options.topics))
@@ -341,7 +346,7 @@ impl<'a> Draft<'a> {
         let nodes = match &guide.start {
             Start::Saved(saved) => saved.nodes,
             _ if guide.has_single_node => 1,
-            _ if sizes.is_empty() => self.subject.sizes[0],
+            _ if sizes.is_empty() || !guide.windows.is_empty() => self.subject.sizes[0],
             _ => self.pick(&sizes),
         };
         self.subject.set_size(&mut self.suite, nodes);
@@ -368,6 +373,7 @@ impl<'a> Draft<'a> {
             let has_sizes = guide.has_sized_values || self.chance(self.options.value_sizes.share);
             if has_sizes
                 && !guide.has_racing_clients
+                && guide.windows.is_empty()
                 && guide.topic.is_none_or(EpisodeTopic::takes_large_values)
             {
                 self.subject.value_range.draw(

@@ -144,6 +144,28 @@ inject-transfer-leader: ["transfer-leader: { target: neighbour }; $after-fault"]
 inject-take-snapshot: ["take-snapshot: { target: $node }; $after-fault"]
 inject-remove-member: ["remove-member: { target: $node, for: 0.5..1.5T }; wait: 0.3..1T"]
 
+# Overlaps. An episode has the names that no list below defines: the steps of its activity and of its second event, and its hold.
+window:
+  - "$round-start; $before-activity; $before-second; crash-at: { target: $node, point: any, during: $its-stage, $the-hold, limit: none };
+    $the-activity; after: held; $short-delay; $the-second; $until-released; heal: crash-at; heal: [partition, kill]; after: write; $after-window; $round-end"
+# The damage may be only on the node's disk, and more writes or a snapshot would repair it.
+after-window: [$restart-after-few-writes, $restart-after-few-writes, $ending]
+restart-after-few-writes: ["wait: 0.2..1.5T; $restart-node; after: restart; wait: 0.3T"]
+# A crash point that skips every call only notes the operations of an activity, in order.
+look:
+  - "$round-start; wait: 0.3T; $before-activity; crash-at: { target: $node, point: any, during: $its-stage, how: hold, skip: 1000000, limit: none };
+    $the-activity; $until-it-ends; wait: 2T; heal: crash-at; $round-end"
+start-calls: [""]
+start-election: ["partition: { shape: isolate-leader }"]
+start-catch-up: ["heal: partition"]
+start-install: ["heal: partition"]
+start-recovery: ["kill: { target: $node, limit: none, for: 0.01T }"]
+start-peer-loss: ["kill: { target: rest, limit: none }"]
+start-reset: ["connections: { target: $node, how: reset, for: 0.3T }"]
+start-transfer: ["transfer-leader: { target: neighbour }"]
+short-absence: ["$cut-off-neighbour; wait: 0.3..0.8T; after: write"]
+absence-beyond-log: ["$cut-off-neighbour; $fill"]
+
 # Patterns. The other episodes draw faults freely, or force an order of events that no round has.
 pattern:
   # Any fault at any moment.
@@ -206,13 +228,6 @@ third-term: ["heal: [network, disk-slow]; after: elected; after: write; wait: 0.
 
 separate-halves: ["network: { target: successors, peer: predecessors, loss: 100%, for: 5T }"]
 kill-and-restart: ["kill: { target: actor, limit: none, for: 0.01T }"]
-# For reads at a deposed leader. The replies of its smallest majority queue up, so it still gets them after it was replaced. The delays
-# add up in small steps, because TCP would stall after one large step.
-congested-leader:
-  - "$wait-for-leader; $late-replies 0.2T }; wait: 1.1T; $late-replies 0.35T }; wait: 1.3T; $late-replies 0.55T }; wait: 1.7T;
-    $late-replies 0.7..1T }; wait: 4T; network: { target: actor, peer: predecessors, loss: 100% }; wait: 2.4..3T;
-    network: { target: actor, peer: successors, direction: outgoing, loss: 100% }; wait: 2.7T"
-late-replies: ["network: { target: actor, peer: successors, direction: incoming, delay:"]
 # For leases: the leader is stuck until its own deadlines have passed, while clients renew at its successor.
 stuck-leader:
   - "wait: write; wait: 0.5..1T; wait: leader; $hang-beyond-ttl"

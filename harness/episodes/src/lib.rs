@@ -20,6 +20,7 @@ mod leases;
 pub mod method;
 pub mod optional_fault;
 pub mod options;
+pub mod overlaps;
 pub mod profile;
 pub mod scope;
 pub mod situations;

@@ -24,6 +24,7 @@ pub struct SearchOptions {
     pub candidates: u64,
     pub rounds: RoundOptions,
     pub points: PointOptions,
+    pub overlaps: OverlapOptions,
     pub findings: FindingOptions,
     pub episode: EpisodeOptions,
     pub topics: TopicOptions,
@@ -70,11 +71,58 @@ impl RoundOptions {
         Self { fault_weights: &[], new_fault_factor: 1.0, pair_decay: 0, situation_decay: 0, ..Self::TUNED };
 }
 
-/// The episodes about planned restarts, new addresses, the faults of `--with`, a stuck or deposed leader, and leaks.
+/// The windows of an episode.
+#[derive(Clone, Debug)]
+pub struct OverlapOptions {
+    pub per_episode: usize,
+    /// The longest time for one window, apart from its filler writes.
+    pub window_failovers_max: f64,
+    /// How long a call is held, and how long the node is left alone after that.
+    pub hold_failovers: Range<f64>,
+    pub after_hold_failovers: f64,
+    /// How a hold ends, each with its weight. After [`CrashEffect::Hold`], the call goes on.
+    pub endings: [(CrashEffect, f64); 4],
+    /// The most files of ordinary calls that get a row.
+    pub files_max: usize,
+    /// The share of windows that hold an operation which ordinary calls do not make, if their activity has one.
+    pub own_point_share: f64,
+    /// The weight of a row whose activity makes only the operations of ordinary calls. That of the calls is 1.
+    pub shared_row_weight: f64,
+    /// After n tries, the weight of a cell is divided by (1 + n) to this power.
+    pub cell_decay: i32,
+    /// This many filler writes take as much processor time as a window.
+    pub fill_writes_per_window: f64,
+    /// The lowest rate of calls, in a second and in a failover time. The steps of a window wait for writes.
+    pub rate_min: f64,
+    pub calls_per_failover_min: f64,
+}
+
+impl OverlapOptions {
+    const TUNED: Self = Self {
+        per_episode: 4,
+        window_failovers_max: 16.0,
+        hold_failovers: 1.5..3.0,
+        after_hold_failovers: 0.3,
+        endings: [
+            (CrashEffect::Hold, 4.0),
+            (CrashEffect::Error, 2.0),
+            (CrashEffect::Kill, 1.0),
+            (CrashEffect::PowerFailure, 1.0),
+        ],
+        files_max: 4,
+        own_point_share: 0.8,
+        shared_row_weight: 0.3,
+        cell_decay: 4,
+        fill_writes_per_window: 3200.0,
+        rate_min: 2.0,
+        calls_per_failover_min: 3.0,
+    };
+}
+
+/// The episodes about planned restarts, new addresses, the faults of `--with`, a stuck leader, and leaks.
 #[derive(Clone, Debug)]
 pub struct TopicOptions {
-    pub deposed_leader_failovers_max: f64,
-    /// The longest time for the steps of the other topics that have one turn, apart from their filler writes.
+    /// The longest time for the steps of the topics that have one turn, apart from their filler writes.
     pub single_turn_failovers_max: f64,
     /// How many new leaders an episode of short terms deposes.
     pub short_terms: u32,
@@ -96,7 +144,6 @@ pub struct TopicOptions {
 
 impl TopicOptions {
     const USUAL: Self = Self {
-        deposed_leader_failovers_max: 30.0,
         single_turn_failovers_max: 26.0,
         short_terms: 3,
         restarts_failovers: 24.0,
@@ -139,7 +186,7 @@ pub struct AuditOptions {
     pub saved_bytes_max: u64,
 }
 
-type WeightedMethods = [(Method, f64); 10];
+type WeightedMethods = [(Method, f64); 9];
 
 /// Which crash points an episode arms. The score of a point is the product of the factors that apply to it.
 #[derive(Clone, Debug)]
@@ -244,8 +291,7 @@ pub struct EpisodeOptions {
     pub call_timeout_latencies_min: f64,
     /// The least time that the cluster gets to recover.
     pub recovery_failovers_min: f64,
-    /// At a crash point: how long a call is held, how long a node stays down, and how long a node waits for the others.
-    pub hold_failovers: Range<f64>,
+    /// At a crash point: how long a node stays down, and how long it waits for the others.
     pub down_failovers: Range<f64>,
     pub together_failovers: f64,
     /// With the mix of a suite: the length of a fault, and the delay after it.
@@ -291,6 +337,7 @@ impl SearchOptions {
         candidates: 3,
         rounds: RoundOptions::TUNED,
         points: PointOptions::TUNED,
+        overlaps: OverlapOptions::TUNED,
         findings: FindingOptions::TUNED,
         episode: EpisodeOptions::USUAL,
         topics: TopicOptions::USUAL,
@@ -303,6 +350,7 @@ impl SearchOptions {
         candidates: 1,
         rounds: RoundOptions::UNIFORM,
         points: PointOptions::UNIFORM,
+        overlaps: OverlapOptions { cell_decay: 0, ..OverlapOptions::TUNED },
         findings: FindingOptions { avoidance: 0.0, ..FindingOptions::TUNED },
         ..Self::TUNED
     };
@@ -322,7 +370,6 @@ impl PointOptions {
             (Method::on_one(CrashEffect::PowerFailure, Side::Before), 1.0),
             (Method::on_one(CrashEffect::Error, Side::Before), 0.7),
             (Method::on_all(CrashEffect::Error, Side::Before), 0.7),
-            (Method::on_one(CrashEffect::Hold, Side::Before), 0.4),
         ],
         unhit_in_this_hunt_factor: 2.0,
         unhit_in_stage_factor: 2.0,
@@ -419,7 +466,6 @@ impl EpisodeOptions {
         call_timeout_failovers: &[0.5, 1.0, 2.0, 3.0],
         call_timeout_latencies_min: 3.0,
         recovery_failovers_min: 3.0,
-        hold_failovers: 0.3..2.0,
         down_failovers: 0.02..0.3,
         together_failovers: 0.7,
         mix_fault_failovers: 0.1..3.0,

@@ -14,7 +14,8 @@ pub enum Strategy {
     /// Transactions that conflict, without any fault. Most anomalies of isolation need none.
     Transactions,
     Rounds,
-    CrashPoints,
+    /// Faults at file operations: alone, or while such an operation is held and a second event happens.
+    Overlaps,
     /// Fault patterns. A hunt of a suite has all its episodes here.
     Patterns,
     /// Clusters with thousands of keys, or with the files of an earlier episode.
@@ -23,9 +24,7 @@ pub enum Strategy {
     Snapshots,
     /// A new leader that is deposed before its followers have caught up.
     NewLeaders,
-    /// A leader that is stuck or was replaced, and does not know it.
-    StaleLeaders,
-    /// Planned restarts, crashes in actions, a cluster of one node, a member that leaves for good, and new addresses.
+    /// Planned restarts, crashes in actions, a cluster of one node, a member that leaves for good, leases at a stuck leader, and new addresses.
     Operations,
     Leaks,
 }
@@ -40,12 +39,11 @@ impl Strategy {
             Self::Requested => "requested-faults",
             Self::Transactions => "transactions",
             Self::Rounds => "rounds",
-            Self::CrashPoints => "crash-points",
+            Self::Overlaps => "overlaps",
             Self::Patterns => "patterns",
             Self::GrownClusters => "grown-clusters",
             Self::Snapshots => "snapshots",
             Self::NewLeaders => "new-leaders",
-            Self::StaleLeaders => "stale-leaders",
             Self::Operations => "operations",
             Self::Leaks => "leaks",
         }

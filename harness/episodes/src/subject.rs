@@ -254,6 +254,7 @@ impl Subject {
         Moment::ALL
             .iter()
             .copied()
+            .filter(|moment| *moment != Moment::Held)
             .filter(move |moment| store.is_some_and(|store| can_see(*moment, &store.facts)))
     }
 

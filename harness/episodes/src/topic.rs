@@ -1,5 +1,5 @@
 //! The topics of the episodes that are about the life of a cluster in production instead of rounds: planned restarts, a member that leaves,
-//! snapshots, short terms, a single node, new addresses, damaged files, stalled threads, leases under a stuck leader, reads at a deposed one,
+//! snapshots, short terms, a single node, new addresses, damaged files, stalled threads, leases under a stuck leader, two versions,
 //! and the repeated faults that show leaks. `episode/topic.rs` draws their steps.
 //!
 //! Invariant: the topics of a strategy take turns and are not drawn, so a short hunt misses none of them by chance.
@@ -96,8 +96,6 @@ pub enum EpisodeTopic {
     Contention,
     /// Clients renew leases while the leader is stuck for longer than their TTL.
     StuckLeader,
-    /// Clients read at a leader that cannot know yet that it was replaced.
-    DeposedLeader,
     /// The given number of elections in a row, without a restart.
     Elections(u32),
     /// The given number of cycles of any one fault.
@@ -114,15 +112,18 @@ impl EpisodeTopic {
         let can_fill = can_be_absent && subject.fails_over;
         let has_actions =
             is_audited(subject) && (facts.actions().next().is_some() || subject.takes_snapshots);
+        let has_leases = subject.bases.iter().any(has_leases);
         let topics = match strategy {
             Strategy::Operations => vec![
                 (Self::SingleNode, subject.allows_single_node),
                 (Self::Restarts, true),
+                (Self::StuckLeader, has_leases),
                 (Self::CrashInAction, has_actions),
                 (Self::LastingRemoval, subject.can_remove_a_member_for_good()),
                 (Self::Fault(OptionalFault::NewAddress), has_only_names),
                 (Self::SingleNode, subject.allows_single_node),
                 (Self::Restarts, true),
+                (Self::StuckLeader, has_leases),
                 (Self::CrashInAction, has_actions),
             ],
             Strategy::Snapshots => vec![
@@ -135,10 +136,6 @@ impl EpisodeTopic {
             Strategy::NewLeaders => vec![
                 (Self::ShortTermsByPartitions, can_elect),
                 (Self::ShortTermsByCrashes, can_elect && facts.keeps != Keeps::Nothing),
-            ],
-            Strategy::StaleLeaders => vec![
-                (Self::DeposedLeader, subject.fails_over),
-                (Self::StuckLeader, subject.bases.iter().any(has_leases)),
             ],
             Strategy::Transactions => vec![(Self::Contention, subject.has_transactions())],
             Strategy::Requested => {
@@ -187,14 +184,13 @@ impl EpisodeTopic {
     }
 
     /// Whether an episode with this topic may write large values.
-    /// The memory for large values would hide a leak, and they would block a congested link. Under stalls, they would leave few calls,
+    /// The memory for large values would hide a leak. Under stalls, they would leave few calls,
     /// and they would slow filler writes down.
     pub(super) fn takes_large_values(self) -> bool {
         !self.looks_for_leaks()
             && !matches!(
                 self,
-                Self::DeposedLeader
-                    | Self::Contention
+                Self::Contention
                     | Self::Fault(OptionalFault::StallThread)
                     | Self::LongAbsence
                     | Self::CrashesInInstall
@@ -251,21 +247,6 @@ mod tests {
         };
         assert_eq!(first(&slow), None);
         assert_eq!(first(&Subject { fails_on_leaks: true, ..slow }), Some(EpisodeTopic::Elections(many)));
-    }
-
-    #[test]
-    fn a_deposed_leader_gets_reads_and_its_faults_outlast_the_failover() {
-        let subject = Subject { fails_over: true, ..subject("etcd-gateway") };
-        assert!(
-            EpisodeTopic::topics(Strategy::StaleLeaders, &subject).contains(&EpisodeTopic::DeposedLeader)
-        );
-        for seed in 0..10 {
-            let suite = drawn(&subject, EpisodeTopic::DeposedLeader, seed);
-            let kinds: BTreeSet<&str> = faults(&suite).iter().map(|used| &*used.fault).collect();
-            assert_eq!(kinds, ["network"].into());
-            assert_eq!(suite.workload.kind, "register");
-            assert!(!suite.faults.unwrap().ends_early);
-        }
     }
 
     #[test]

@@ -49,6 +49,7 @@ moments! {
     Install "install" [Snapshot] "A node has installed the snapshot of its leader." "no snapshot was installed",
     Restart "restart" [Boot] "A node is back after its process had exited." "no node came back from a crash",
     Healed "healed" [] "A fault of a node has ended." "no fault ended before the final healing",
+    Held "held" [] "A call of a node is held at a crash point." "no call was held at a crash point",
     Write "write" [] "A node acknowledges a client's write." "no write was acknowledged during the faults",
 }
 

@@ -118,6 +118,8 @@ pub(super) enum Incoming {
     },
     Exited(NodeExited),
     Entered(Entered),
+    /// A call of this node is held at a crash point.
+    Held(NodeId),
     Guest(GuestEvent),
     /// The user has interrupted the run, or it cannot get a verdict any more.
     Interrupted,
@@ -310,6 +312,8 @@ impl EventLoop {
             .entries
             .watch(&moments, &self.cluster, &self.sender)
             .map_err(crate::error::RecordingError::Setup)?;
+        let sender = self.sender.clone();
+        self.cluster.report_holds(move |node| drop(sender.send(Incoming::Held(node))));
         self.members.follow_store();
         let earlier_freezes = self.clock.freezes(0).len();
         self.state.freezes = earlier_freezes..earlier_freezes;
@@ -381,6 +385,7 @@ impl EventLoop {
                 self.watch_majority(now);
                 self.take_report(now, report?)
             }
+            Incoming::Held(node) => self.moment(events::moment::Moment::Held, node, now),
             Incoming::Entered(entered) => self.entered(entered, now),
             Incoming::Observed { node, asked, life, view, process } => {
                 self.observed(now, node, asked, life, view, process)

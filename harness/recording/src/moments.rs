@@ -67,7 +67,7 @@ impl EventLoop {
     pub(super) fn awaits_news_of_nodes(&self) -> bool {
         self.director
             .awaited()
-            .any(|moment| !matches!(moment, Moment::Write | Moment::Healed | Moment::Enter(_)))
+            .any(|moment| !matches!(moment, Moment::Write | Moment::Healed | Moment::Held | Moment::Enter(_)))
     }
 
     pub(super) fn next_watch(&self) -> Nanos {

@@ -50,6 +50,7 @@ pub(super) fn record(cluster: &Cluster, clock: RunClock) -> RunRecord {
     RunRecord {
         stalled_lines: with_lines.map(|stall| (stall.place, stall.lines)).collect(),
         points: points.collect(),
+        first_passes: cluster.first_passes().into_iter().map(|(at, point)| (clock.at(at), point)).collect(),
         strikes: hits.collect(),
         stalled_places: stalled.collect(),
         limitations: limitations::of_any_run(cluster),

@@ -184,6 +184,9 @@ pub struct RunRecord {
     /// The crash points that the nodes came to, if they were watched.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub points: Vec<PointRecord>,
+    /// When the targets of each `crash-at` first came to each point.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub first_passes: Vec<(Nanos, String)>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub strikes: Vec<CrashPointHitRecord>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -264,6 +267,7 @@ impl RunRecord {
             damaged: Vec::new(),
             exits_of_new_members: None,
             first_kill_after_sigterm: None,
+            first_passes: Vec::new(),
             recovered_after: None,
             read_outage: None,
             interventions: Vec::new(),

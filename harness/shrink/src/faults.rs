@@ -132,6 +132,7 @@ pub(super) fn rebuilt(suite: &Suite, rest: &mut dyn FnMut(usize, &FaultUse) -> O
                 missing = (rest.is_none() && !follows_fault).then(|| length_ns(used));
                 steps.extend(rest.map(FaultStep::Fault));
             }
+            (FaultStep::Wait(Moment::Held) | FaultStep::After(Moment::Held), _) => steps.push(step.clone()),
             (FaultStep::Wait(moment), Some(left_ns)) => steps.extend(in_place_of(*moment, left_ns, steady)),
             (FaultStep::After(moment), Some(left_ns)) if !is_steady(*moment) => {
                 let delay = in_place_of(*moment, left_ns, steady);
@@ -186,9 +187,15 @@ fn in_place_of(moment: Moment, left_ns: &mut u64, steady: Moment) -> Option<Faul
     }
 }
 
-/// Joins waits that meet, drops each `heal` that has nothing to end, and gives the first fault that needs an actor a moment.
+/// Joins waits that meet, drops each `heal` that has nothing to end and each wait for a hold that is gone, and gives the first fault that needs an actor a moment.
 pub(super) fn tidy(steps: Vec<FaultStep>, steady: Moment) -> Vec<FaultStep> {
     let mut steps = suite::without_idle_heals(steps);
+    let mut is_armed = false;
+    steps.retain(|step| {
+        is_armed =
+            (is_armed && !step.heals(rundir::CRASH_AT)) || step.fault().is_some_and(is_at_crash_points);
+        is_armed || !matches!(step, FaultStep::Wait(Moment::Held) | FaultStep::After(Moment::Held))
+    });
     steps.dedup_by(|next, first| match (first, next) {
         (FaultStep::Delay(first), FaultStep::Delay(next)) => {
             *first = first.saturating_add(*next);

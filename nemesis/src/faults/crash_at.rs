@@ -104,6 +104,12 @@ pub(crate) const KIND: FaultKind = FaultKind {
             doc: "How long a crashed node stays down, or its call is held.",
         },
         Setting {
+            name: "hold",
+            kind: SettingType::Duration,
+            default: Some("0s"),
+            doc: "How long the call is held before it fails, or its node crashes.",
+        },
+        Setting {
             name: "during",
             kind: SettingType::Word(&["any", "first-start", "recovery", "run"]),
             default: Some("any"),
@@ -219,6 +225,11 @@ fn build(params: &Params, nodes: usize) -> Result<Box<dyn Fault>, String> {
         return Err("a node can only crash before it enters a function. To hold a thread there, use `stall-thread`. For any other fault, \
             write `wait: enter FUNCTION` before it".to_owned());
     }
+    if armed.hold_ms > 0
+        && (armed.blow == CrashEffect::Hold || kinds_of_points(KIND.name, params) != (false, true))
+    {
+        return Err("`hold` delays a crash or an error at an operation on a file. With `how: hold`, `down` is the time".to_owned());
+    }
     if (armed.blow, armed.side) == (CrashEffect::Error, Side::After) {
         return Err("`side` cannot be `after`: a call that fails is not carried out".to_owned());
     }
@@ -255,6 +266,7 @@ fn armed(params: &Params) -> Result<ArmedCrashPoint, String> {
         strikes: if is_given(&"strikes") { settings::count(params, "strikes")? } else { 1 },
         together_ms: millis("together")?,
         down_ms: millis("down")?,
+        hold_ms: millis("hold")?,
     })
 }
 

@@ -57,7 +57,7 @@ pub(super) struct Args {
     /// Also draw these faults: stall-thread for races between threads, new-address, and bit-rot and lost-files on one node
     #[arg(long, value_name = "FAULT", value_delimiter = ',')]
     with: Vec<OptionalFault>,
-    /// Fail if the file descriptors, threads or memory of the nodes grow steadily. By default that is only reported
+    /// Look for file descriptors, threads or memory of the nodes that grow steadily, and fail if they do
     #[arg(long)]
     fail_on_leaks: bool,
     /// Do not note which functions of the store are reached. That takes a breakpoint in each

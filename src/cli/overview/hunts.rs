@@ -5,6 +5,7 @@ use std::path::Path;
 
 use checker::verdict::counted;
 use episodes::coverage::PointCoverage;
+use episodes::overlaps::ledger::Ledger;
 use episodes::situations::{PairCounts, Situation};
 use hunt::finding::Finding;
 use hunt::lifecycle::record::Record;
@@ -94,7 +95,10 @@ fn part(results: &[StoredResult], record: &Record, take: &mut dyn FnMut(&Finding
         suites: Vec::new(),
         tested: summary.tested(Language::En),
         not_tested: summary.not_tested(Language::En),
-        grid: pairs(&summary.coverage.situations),
+        grids: overlaps(&summary.coverage.overlaps)
+            .into_iter()
+            .chain(pairs(&summary.coverage.situations))
+            .collect(),
         reach: reach(&summary),
         functions: functions(&summary),
         times: summary.time_by_strategy(),
@@ -241,6 +245,30 @@ fn functions(summary: &Summary) -> Vec<overview::FunctionGroup> {
     summary.functions.groups().map(group).collect()
 }
 
+fn overlaps(ledger: &Ledger) -> Option<Grid> {
+    let (columns, (done, all)) = (ledger.columns(), ledger.share());
+    let row = |row: &String| {
+        let cell = |column: &&str| {
+            ledger.tries(row, column).filter(|tries| !tries.is_dropped()).map(|tries| tries.done)
+        };
+        (row.clone(), columns.iter().map(cell).collect())
+    };
+    let unseen = match ledger.unseen().join(", ").as_str() {
+        "" => String::new(),
+        names => format!(" These activities were never seen to change a file: {names}."),
+    };
+    (all > 0).then(|| Grid {
+        title: "Overlaps",
+        caption: format!(
+            "{done} of {all} overlaps were tried. A number says how often a file operation of that activity was held while the event \
+             of the column happened. A later hunt in this folder tries the empty cells first.{unseen}"
+        ),
+        corner: "held",
+        columns: columns.iter().map(|column| (*column).to_owned()).collect(),
+        rows: ledger.cells.keys().map(row).collect(),
+    })
+}
+
 fn pairs(counts: &PairCounts) -> Option<Grid> {
     let faults = counts.faults();
     let row = |situation: Situation| {
@@ -277,7 +305,9 @@ fn notes(summary: &Summary) -> Vec<String> {
     );
     let exceptions = summary.exception_lines(Language::En);
     notes.extend(
-        exceptions.iter().map(|line| format!("Warning: a node logged and survived an exception: {line}")),
+        exceptions
+            .iter()
+            .map(|line| format!("Warning: an exception came after a fault, and violates no check: {line}")),
     );
     notes.extend(summary.leak_lines(Language::En).iter().map(|line| format!("Possible leak: {line}")));
     notes.extend(summary.problems.iter().map(|problem| problem.why.clone()));

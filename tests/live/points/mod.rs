@@ -75,6 +75,23 @@ fn a_call_can_be_held() {
 }
 
 #[test]
+fn a_held_call_is_a_moment_and_can_fail_afterwards() {
+    let steps = [
+        &arm("target: n1, point: sync snap.tmp, how: error, hold: 1500ms"),
+        "begin: { put: { at: n1, key: k, value: 1 }, as: first }",
+        "wait: held",
+        "wait: not pending(first)",
+        &put(2),
+    ];
+    let project = Project::new(CHECKPOINTS, &scenario(&steps));
+    project.typed("run s.yaml").exits(0);
+    assert_eq!(printed(&project, "n1", "could not save "), ["1: errno 5"]);
+    let hits = record(&project)["strikes"].take();
+    assert_eq!([&hits[0]["how"], &hits[1]["how"]], ["hold", "error"]);
+    assert!(hits[1]["at"].as_u64().unwrap() - hits[0]["at"].as_u64().unwrap() >= 1_500_000_000, "{hits}");
+}
+
+#[test]
 fn all_nodes_are_hit_at_one_point() {
     let steps = scenario(&[
         &arm("target: all, point: rename snap.tmp, side: after, together: 60s"),

@@ -43,7 +43,9 @@ impl Offer {
                     .expand_round(&format!("${}", description.id), description.nodes[0], NO_FAULT)
                     .is_some()
         };
-        Self { situations: Situation::ALL.into_iter().filter(&mut is_possible).collect(), faults }
+        let situations = Situation::ALL.into_iter().filter(&mut is_possible).collect();
+        subject.set_size(&mut draft.suite, subject.sizes[0]);
+        Self { situations, faults, overlaps: draft.layout() }
     }
 }
 

@@ -48,7 +48,6 @@ impl Draft<'_> {
             EpisodeTopic::Fault(damage) => self.of_damage(damage),
             EpisodeTopic::StuckLeader if self.lease_times.is_none() => None,
             EpisodeTopic::StuckLeader => self.expand("$stuck-leader").map(FaultPlan::of_steps),
-            EpisodeTopic::DeposedLeader => self.of_deposed_leader(options),
             EpisodeTopic::Elections(cycles) => {
                 let steps = self.expand("$election-cycle").or_else(|| self.expand("$leak-cycle"))?;
                 Some(self.of_cycles(steps, cycles, options))
@@ -153,14 +152,6 @@ impl Draft<'_> {
         self.suite.duration_ns = self.failovers(options.restarts_failovers);
         self.protect_newest_writes(options);
         Some(self.repeated(steps))
-    }
-
-    /// The plan that deposes a leader by congestion.
-    /// The congestion lasts until the final healing, so the steps have one turn.
-    fn of_deposed_leader(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
-        let steps = self.expand("$congested-leader")?;
-        self.suite.duration_ns = self.failovers(options.deposed_leader_failovers_max);
-        Some(FaultPlan::of_steps(steps))
     }
 
     /// The plan that gives a node a new address.

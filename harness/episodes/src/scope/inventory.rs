@@ -60,6 +60,9 @@ impl Scope {
             scope.list_variations(subject);
             for resource in Resource::ALL {
                 scope.count(Topic::Leaks, resource.name(), 0);
+                if !subject.fails_on_leaks {
+                    scope.leave_out(Topic::Leaks, resource.name(), add_option("--fail-on-leaks"));
+                }
             }
         }
         for name in &subject.without {

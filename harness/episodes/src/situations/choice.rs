@@ -7,12 +7,14 @@ use rand_chacha::ChaCha12Rng;
 
 use super::{Pair, PairCounts, READ_ERROR, Situation};
 use crate::options::RoundOptions;
+use crate::overlaps::choice::Layout;
 
-/// The situations and the faults that a store allows.
+/// The situations, the faults and the overlaps that a store allows.
 #[derive(Clone, Debug, Default)]
 pub struct Offer {
     pub situations: Vec<Situation>,
     pub faults: Vec<String>,
+    pub overlaps: Layout,
 }
 
 impl Offer {
@@ -110,7 +112,11 @@ mod tests {
 
     fn offer() -> Offer {
         let faults = ["kill", "partition", "pause", "clock", READ_ERROR, "compact", "defragment"];
-        Offer { situations: Situation::ALL.to_vec(), faults: faults.map(str::to_owned).to_vec() }
+        Offer {
+            situations: Situation::ALL.to_vec(),
+            faults: faults.map(str::to_owned).to_vec(),
+            ..Offer::default()
+        }
     }
 
     fn chosen(chooser: &PairChooser<'_>, rounds: usize, seed: u64) -> PairCounts {

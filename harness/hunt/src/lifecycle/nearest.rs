@@ -105,7 +105,7 @@ fn likeness(one: &str, other: &str) -> (bool, usize, bool) {
 /// The nearest moment that the run reached, if it did not reach this one. Related moments are neighbours in [`Moment::ALL`].
 fn moment_near(wanted: Moment, record: &RunRecord) -> Option<Moment> {
     // These follow a fault, so they come back with it.
-    let follows_fault = |moment: Moment| matches!(moment, Moment::Healed | Moment::Restart);
+    let follows_fault = |moment: Moment| matches!(moment, Moment::Healed | Moment::Restart | Moment::Held);
     let is_reached = |moment: Moment| record.moments.contains_key(moment.name());
     if follows_fault(wanted) || is_reached(wanted) {
         return None;

@@ -7,6 +7,8 @@ use episodes::episode::Guide;
 use episodes::fault_patterns;
 use episodes::grown::Start;
 use episodes::method::Method;
+use episodes::overlaps::choice::{Aims, SINGLE_POINTS_EVERY, WindowChooser};
+use episodes::overlaps::{INSTALL, Role, Window};
 use episodes::situations::PairCounts;
 use episodes::situations::choice::PairChooser;
 use episodes::strategy::Strategy;
@@ -36,6 +38,9 @@ pub(super) struct Choices {
     has_sized_values: bool,
     /// How many rounds have aimed at each pair.
     aimed_pairs: PairCounts,
+    aimed_windows: Aims,
+    /// The windows of each running episode, by its seed.
+    pub(super) windows: BTreeMap<u64, Vec<Window>>,
     /// The stage and the method of each running episode with crash points, by its seed.
     pub(super) armed: BTreeMap<u64, (Stage, Method)>,
 }
@@ -61,6 +66,7 @@ impl Hunt<'_> {
         if let Some(choice) = &guide.crash_points {
             choices.armed.insert(seed, (choice.stage, choice.method));
         }
+        choices.windows.insert(seed, guide.windows.clone());
         Some((seed, guide))
     }
 
@@ -81,9 +87,17 @@ impl Hunt<'_> {
                 }
                 self.add_rounds(&mut guide, random);
             }
-            Strategy::CrashPoints => {
-                guide.crash_points = Some(self.crash_points(&guide, &avoided.points, random)?);
-                guide.has_single_node = subject.allows_single_node && turn % SINGLE_NODE_EVERY == 1;
+            Strategy::Overlaps => {
+                guide.windows = self.windows(&guide, &avoided.points, turn, random);
+                guide.has_single_node = match guide.windows.first() {
+                    Some(window) => window.role == Role::Only,
+                    None => {
+                        subject.allows_single_node && (turn / SINGLE_POINTS_EVERY) % SINGLE_NODE_EVERY == 1
+                    }
+                };
+                if guide.windows.is_empty() {
+                    guide.crash_points = Some(self.crash_points(&guide, &avoided.points, random)?);
+                }
             }
             Strategy::Patterns => {
                 // The parts of a hunt begin at evenly spaced patterns.
@@ -152,6 +166,31 @@ impl Hunt<'_> {
             guide.points_without_findings = (!points.is_empty()).then_some(points);
         }
         Some(())
+    }
+
+    /// The windows of the episode with this turn. Without any, it injects many faults at single points instead.
+    fn windows(
+        &self,
+        guide: &Guide,
+        avoided: &BTreeSet<String>,
+        turn: usize,
+        random: &mut ChaCha12Rng,
+    ) -> Vec<Window> {
+        let (subject, options, state) = (self.subject(), self.search.options, self.state());
+        let mut banned = guide.banned.clone();
+        // With too little filler, its windows would be wasted.
+        banned.extend(self.measured().is_measuring_snapshots.then(|| INSTALL.to_owned()));
+        let chooser = WindowChooser {
+            options: &options.overlaps,
+            layout: &self.offer.overlaps,
+            earlier_hunts: &self.search.coverage.overlaps,
+            this_hunt: &state.summary.coverage.overlaps,
+            banned: &banned,
+            avoided,
+            fill_writes: subject.snapshot_writes.unwrap_or(0),
+        };
+        let factor = if subject.starts_slowly() { options.episode.slow_start_factor as usize } else { 1 };
+        chooser.of_turn(turn, factor, &mut self.choices.borrow_mut().aimed_windows, random)
     }
 
     fn crash_points(

@@ -75,11 +75,15 @@ impl Hunt<'_> {
         let may_be_shortened = self.search.subject.faults != FaultSource::AsWritten;
         let run = self.run_episode(job, may_be_shortened).await;
         self.choices.borrow_mut().armed.remove(&seed);
+        let windows = self.choices.borrow_mut().windows.remove(&seed).unwrap_or_default();
         let mut run = run?;
         run.plan.save_files_to = None;
         let new_functions = self.take_functions(&run.judged);
         let Some(run) = self.without_harm_of_breakpoints(run).await? else { return Ok(()) };
         self.take(&run, &Purpose::Search(strategy)).await?;
+        if !windows.is_empty() {
+            self.note_windows(&run, &windows);
+        }
         self.note_new_functions(&run.judged, new_functions);
         self.confirm_growth(&run).await?;
         let Some(saved) = saved else { return Ok(()) };

@@ -193,7 +193,11 @@ impl Search<'_> {
             exercised: Some(ExercisedTotals { needs: subject.needs(), ..ExercisedTotals::default() }),
             scope: Scope::of(subject, offer),
             leaks: LeakTotals { is_failure: subject.fails_on_leaks, ..LeakTotals::default() },
-            coverage: HuntCoverage { situations: offer.unreached(), ..HuntCoverage::default() },
+            coverage: HuntCoverage {
+                situations: offer.unreached(),
+                overlaps: offer.overlaps.outline(&Default::default(), &self.options.overlaps),
+                ..HuntCoverage::default()
+            },
             kept_going,
             remarks: Vec::from_iter(subject.bases.iter().find_map(judge::weaker_promise).map(|note| note.en)),
             ..Summary::default()

@@ -4,6 +4,7 @@ use checker::verdict::counted;
 use episodes::coverage::HuntCoverage;
 use episodes::episode::Episode;
 use episodes::grown::Reuse;
+use episodes::overlaps::{self, Window};
 use episodes::situations::observed;
 use episodes::strategy::Strategy;
 use episodes::subject::FaultSource;
@@ -245,6 +246,16 @@ impl Hunt<'_> {
             }
             state.add_coverage(coverage);
         }
+    }
+
+    /// Adds the windows of an episode to the ledger, and the cells that follow from what it has seen.
+    pub(super) fn note_windows(&self, run: &Run, windows: &[Window]) {
+        let overlaps = overlaps::observed::of_run(windows, run);
+        let mut state = self.state();
+        state.add_coverage(HuntCoverage { overlaps, ..HuntCoverage::default() });
+        let overlaps =
+            self.offer.overlaps.outline(&state.summary.coverage.overlaps, &self.search.options.overlaps);
+        state.add_coverage(HuntCoverage { overlaps, ..HuntCoverage::default() });
     }
 
     /// The occurrences of findings in a run, each with its suite.

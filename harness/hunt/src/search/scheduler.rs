@@ -40,25 +40,24 @@ use util::exit::Failure;
 use super::Hunt;
 
 /// All strategies. Of those that are equally far behind, the first one is served.
-const STRATEGIES: [Strategy; 14] = [
+const STRATEGIES: [Strategy; 13] = [
     Calibration,
     Retests,
     Findings,
     Requested,
     Transactions,
     Rounds,
-    CrashPoints,
+    Overlaps,
     Patterns,
     Snapshots,
     NewLeaders,
     GrownClusters,
-    StaleLeaders,
     Operations,
     Leaks,
 ];
 
-/// The share of a strategy. Those of a default search add up to 100. `docs/internals/search.md` counts the bugs that each finds, and has the
-/// commands that count them again. One that finds none there has a small share.
+/// The share of a strategy. Those of a default search of a store file add up to 100. `docs/internals/search.md` has the commands that
+/// count the bugs which each finds.
 fn share(strategy: Strategy, subject: &Subject) -> f64 {
     match strategy {
         // It has a handful of runs, and the search depends on them.
@@ -75,21 +74,21 @@ fn share(strategy: Strategy, subject: &Subject) -> f64 {
         // What the user has asked for comes early and often.
         Requested => 100.0,
         Leaks if subject.fails_on_leaks => 100.0,
+        Leaks => 0.0,
         // A store with transactions gets this on top of the others.
         Transactions if subject.has_transactions() => 50.0,
         Transactions => 0.0,
         // The bundled node has failpoints and faults on single messages, which only the patterns use.
-        CrashPoints if subject.has_failpoints() => 10.0,
-        Patterns if subject.has_failpoints() => 29.0,
-        CrashPoints => 27.0,
-        Rounds => 20.0,
-        Snapshots => 13.0,
-        Patterns => 12.0,
-        NewLeaders => 9.0,
-        Operations => 8.0,
-        StaleLeaders => 7.0,
+        Overlaps if subject.has_failpoints() => 11.0,
+        Patterns if subject.has_failpoints() => 21.0,
+        // Its clusters are mostly quiet, so they take less than their share of the processors.
+        Overlaps => 54.0,
+        Rounds => 14.0,
+        Snapshots => 9.0,
+        Patterns => 8.0,
+        Operations => 7.0,
+        NewLeaders => 6.0,
         GrownClusters => 2.0,
-        Leaks => 2.0,
     }
 }
 

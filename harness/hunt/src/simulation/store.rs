@@ -75,7 +75,8 @@ pub(super) fn faults_of(plan: &Plan) -> Vec<Fault> {
             class: class.clone(),
             point,
         };
-        if nemesis::faults::strikes_at_files(&planned.kind, &planned.params) {
+        let is_look = nemesis::settings::count(&planned.params, "skip").is_ok_and(|skip| skip > 100);
+        if nemesis::faults::strikes_at_files(&planned.kind, &planned.params) && !is_look {
             let armed = ArmedPoints::new(&planned.params).points;
             let points = if armed == ["any"] { POINTS.to_vec() } else { armed };
             faults.extend(points.iter().map(|point| fault(Some(point.to_string()))));
@@ -180,6 +181,10 @@ impl Recording {
             points: POINTS
                 .map(|point| PointRecord { point: point.to_owned(), stage: Stage::Run, passes: 9 })
                 .to_vec(),
+            first_passes: self
+                .faults
+                .last()
+                .map_or_default(|last| POINTS.map(|point| (last.at, point.to_owned())).into()),
             strikes: self.faults.iter().filter_map(hit).collect(),
             ..RunRecord::empty()
         }

@@ -161,13 +161,14 @@ impl Hunted {
 fn each_strategy_gets_its_share_of_the_seconds_and_a_pass_leaves_no_run() {
     let hunted = hunt(CORRECT, keep_going(240));
     assert_eq!((hunted.summary.exit(), hunted.run_directories()), (Exit::AsExpected, 0));
-    hunted.assert_percent("rounds", 16..=25);
-    hunted.assert_percent("crash-points", 23..=32);
-    hunted.assert_percent("snapshots", 10..=18);
-    hunted.assert_percent("new-leaders", 6..=12);
-    hunted.assert_percent("leaks", 1..=4);
+    hunted.assert_percent("rounds", 10..=18);
+    hunted.assert_percent("overlaps", 50..=60);
+    hunted.assert_percent("snapshots", 6..=13);
+    hunted.assert_percent("new-leaders", 3..=9);
     hunted.assert_percent("calibration", 0..=2);
     assert_eq!(hunted.summary.coverage.share_of_points(), (POINTS.len(), POINTS.len()));
+    let overlaps = &hunted.summary.coverage.overlaps;
+    assert!(overlaps.share().0 > 0 && overlaps.unseen().is_empty(), "{overlaps:?}");
 }
 
 #[test]
@@ -206,7 +207,7 @@ fn a_bug_at_a_crash_point_is_reduced_to_that_point_and_credited_to_its_strategy(
         hunt(with_bugs(&[Bug::new("election-safety", &["rename snap.tmp"])]), until_first_finding(600));
     let cause = hunted.summary.findings[0].cause.as_ref().unwrap();
     assert_eq!(cause.suspects, ["rename snap.tmp"]);
-    assert_eq!(cause.found_by.as_deref(), Some("crash-points"));
+    assert_eq!(cause.found_by.as_deref(), Some("overlaps"));
 }
 
 #[test]

@@ -58,6 +58,7 @@ const CATALOGUE: &[(&str, &str)] = &[
     ("no snapshot was installed", "没有安装过快照"),
     ("no node came back from a crash", "没有节点从崩溃中恢复"),
     ("no fault ended before the final healing", "在最终恢复之前没有故障结束"),
+    ("no call was held at a crash point", "没有调用在崩溃点被挂起"),
     ("no write was acknowledged during the faults", "故障期间没有写入得到确认"),
     // Clusters, data and resources.
     ("1 node", "1 个节点"),

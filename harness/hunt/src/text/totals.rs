@@ -1,6 +1,7 @@
 //! How much a hunt has done: the line above its verdict, and its status line.
 
 use episodes::exercised::{self, ExercisedTotals};
+use episodes::overlaps::ledger::Ledger;
 use episodes::strategy::Strategy;
 use suite::{Language, localized};
 
@@ -80,6 +81,7 @@ impl Summary {
         if let (hit, all @ 1..) = self.coverage.share_of_points() {
             totals.push(localized!(language, "命中崩溃点 {hit}/{all}", "{hit} of {all} crash points hit"));
         }
+        totals.extend(overlaps(&self.coverage.overlaps, language));
         if let (reached, all @ 1..) = self.functions.share() {
             let percent = reached * 100 / all;
             totals.push(localized!(
@@ -132,6 +134,18 @@ fn effects(exercised: &ExercisedTotals, language: Language) -> String {
     };
     let restarts = count(exercised.restarts, Noun::Restarts, language);
     localized!(language, "{leaders}，{restarts}", "{leaders}, {restarts}")
+}
+
+/// How much of the table was tried, and the activities that have no rows in it. `None` if the store has no such table.
+fn overlaps(ledger: &Ledger, language: Language) -> Option<String> {
+    let (done, all) = ledger.share();
+    let unseen = match checker::history::visible(&ledger.unseen().join(", ")).as_ref() {
+        "" => String::new(),
+        names => localized!(language, "（从未见到：{names}）", " (never seen: {names})"),
+    };
+    let text =
+        localized!(language, "尝试了重叠 {done}/{all}{unseen}", "{done} of {all} overlaps tried{unseen}");
+    (!ledger.is_empty()).then_some(text)
 }
 
 /// How many faults were skipped, with the most frequent reason. `None` if none was.

@@ -144,7 +144,7 @@ pub(crate) fn unreached_places(plan: &Plan, recorded: &RecordedRun) -> Option<St
 /// Whether a change to the store could remove this moment. The excluded moments are missing only if the store
 /// does not work, or if no fault was injected.
 pub(super) fn can_be_removed(moment: Moment) -> bool {
-    !matches!(moment, Moment::Write | Moment::Leader | Moment::Healed | Moment::Restart)
+    !matches!(moment, Moment::Write | Moment::Leader | Moment::Healed | Moment::Restart | Moment::Held)
 }
 
 pub(super) fn missed_point(name: &str) -> Omission {

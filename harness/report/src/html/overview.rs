@@ -56,7 +56,7 @@ pub struct Part {
     /// What a hunt has tested and what it has not, a line each.
     pub tested: Vec<String>,
     pub not_tested: Vec<String>,
-    pub grid: Option<Grid>,
+    pub grids: Vec<Grid>,
     pub reach: Vec<Reach>,
     pub functions: Vec<FunctionGroup>,
     /// One line for each strategy of a hunt.
@@ -262,9 +262,9 @@ fn coverage(text: &mut String, part: &Part) {
 }
 
 fn coverage_sections(text: &mut String, part: &Part) {
+    part.grids.iter().for_each(|item| grid(text, item));
     list(text, "Tested", &part.tested);
     gaps(text, &part.not_tested);
-    part.grid.iter().for_each(|item| grid(text, item));
     let reach: Vec<&Reach> = part.reach.iter().filter(|reach| !reach.things.is_empty()).collect();
     if !reach.is_empty() {
         text.push_str("<section><h2>What was reached, and what was not</h2>\n");
@@ -408,8 +408,8 @@ fn grid(text: &mut String, Grid { title, caption, corner, columns, rows }: &Grid
         let _ = write!(text, "<th scope=\"col\"><span>{}</span></th>", html(&clip(column, LONG)));
     }
     text.push_str("</tr></thead><tbody>\n");
-    for (name, cells) in rows {
-        let _ = write!(text, "<tr><th scope=\"row\">{}</th>", html(name));
+    for (name, cells) in rows.iter().take(LISTED) {
+        let _ = write!(text, "<tr><th scope=\"row\">{}</th>", html(&clip(name, LONG)));
         for cell in cells.iter().take(LISTED) {
             let _ = match cell {
                 Some(0) => write!(text, "<td class=\"unreached\"></td>"),

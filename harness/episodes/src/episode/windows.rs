@@ -1,0 +1,201 @@
+//! Draws the steps and the load of an episode with [windows](crate::overlaps).
+
+use checker::params::Param;
+use events::moment::Moment;
+use nemesis::traits::{CRASH_AT, timed_fault};
+use rand::RngExt;
+use rand::seq::IndexedRandom;
+use rundir::{CrashEffect, Stage};
+use suite::{FaultPlan, FaultStep};
+
+use super::{Draft, action_step, faults};
+use crate::grown::is_audited;
+use crate::options::OverlapOptions;
+use crate::overlaps::choice::Layout;
+use crate::overlaps::{Event, INSTALL, RECOVERY, Role, Window};
+
+impl Draft<'_> {
+    /// What the store and `--without` allow, by the verdict of the suite reader.
+    pub(super) fn layout(&mut self) -> Layout {
+        let may_hold = !self.banned.contains(&timed_fault(CrashEffect::Hold));
+        if !may_hold || self.expand("crash-at: { point: any, how: hold }").is_none() {
+            return Layout::default();
+        }
+        let mut roles = match self.suite.system.nodes {
+            1 => Vec::new(),
+            _ if Moment::Leader.is_visible(&self.facts) => vec![Role::Follower, Role::Leader],
+            _ => vec![Role::Unknown],
+        };
+        if roles.is_empty() || self.subject.allows_single_node {
+            roles.push(Role::Only);
+        }
+        let mut events = Event::built_in();
+        events.extend(
+            self.allowed_actions().map(|action| Event::action(&action.name, action_step(action, "$node"))),
+        );
+        if events.iter().all(|event| event.id != "take-snapshot") {
+            events.push(Event::action("take-snapshot", "take-snapshot: { target: $node }".to_owned()));
+        }
+        events.retain_mut(|event| {
+            let steps = self.expand_round(&format!("{}; {}", event.before, event.start), "neighbour", "");
+            event.faults.extend(faults(steps.as_deref().unwrap_or_default()).map(|used| used.fault.clone()));
+            steps.is_some() && (event.id != INSTALL || is_audited(self.subject))
+        });
+        Layout { events, roles }
+    }
+
+    /// `None` if there are no windows, or if the store cannot take one of them.
+    pub(super) fn of_windows(&mut self, windows: &[Window], options: &OverlapOptions) -> Option<FaultPlan> {
+        let mut steps = Vec::new();
+        for window in windows {
+            let mut own = self.window(window, options)?;
+            self.await_slow_restart(&mut own);
+            steps.extend(own);
+        }
+        if windows.first()?.overlap.is_some() {
+            self.draw_quiet_load(options);
+        }
+        self.suite.duration_ns = self.failovers(options.window_failovers_max * windows.len() as f64);
+        Some(FaultPlan::of_steps(suite::without_idle_heals(steps)))
+    }
+
+    /// Later writes and snapshots repair a damaged node before anybody looks. So the rate is drawn on a logarithmic scale.
+    fn draw_quiet_load(&mut self, options: &OverlapOptions) {
+        let least =
+            options.rate_min.max(options.calls_per_failover_min * 1e9 / self.failover_ns.max(1) as f64);
+        if let Some(rate) = self.suite.workload.rate.as_mut().filter(|rate| **rate > least) {
+            *rate = self.random.random_range(least.ln()..rate.ln()).exp().round();
+        }
+    }
+
+    fn window(
+        &mut self,
+        Window { role, activity, overlap }: &Window,
+        options: &OverlapOptions,
+    ) -> Option<Vec<FaultStep>> {
+        let stage = if activity.id == RECOVERY { Stage::Recovery.word() } else { "any" };
+        let mut own = vec![
+            ("node", role.target().to_owned()),
+            ("before-activity", activity.before.to_owned()),
+            ("the-activity", activity.start.clone()),
+            ("its-stage", stage.to_owned()),
+        ];
+        let Some(overlap) = overlap else {
+            let end = match activity.id.as_str() {
+                INSTALL => "$until-installed",
+                RECOVERY => "after: restart",
+                _ => "",
+            };
+            own.push(("until-it-ends", end.to_owned()));
+            return self.expand_window("$look", own);
+        };
+        let failovers = self.random.random_range(options.hold_failovers.clone());
+        own.extend([
+            ("before-second", overlap.second.before.to_owned()),
+            ("the-second", overlap.second.start.clone()),
+            ("the-hold", self.hold(failovers, options)?),
+            ("until-released", format!("wait: {:.1}T", failovers + options.after_hold_failovers)),
+        ]);
+        if *role == Role::Only {
+            own.push(("ending", String::new()));
+        }
+        let mut steps = self.expand_window("$window", own)?;
+        // The name of a point may have the signs of the grammar, so it cannot be a part of the text.
+        for step in &mut steps {
+            if let FaultStep::Fault(used) = step
+                && used.fault == CRASH_AT
+            {
+                used.settings
+                    .0
+                    .insert("point".to_owned(), Param::List(vec![Param::Text(overlap.point.clone())]));
+            }
+        }
+        Some(steps)
+    }
+
+    /// The settings of a `crash-at` that holds a call for this time, with a drawn ending.
+    fn hold(&mut self, failovers: f64, options: &OverlapOptions) -> Option<String> {
+        let weight = |(effect, weight): &(CrashEffect, f64)| {
+            if self.banned.contains(&timed_fault(*effect)) { 0.0 } else { *weight }
+        };
+        Some(match options.endings.choose_weighted(&mut self.random, weight).ok()?.0 {
+            CrashEffect::Hold => format!("how: hold, down: {failovers:.1}T"),
+            CrashEffect::Error => format!("how: error, hold: {failovers:.1}T"),
+            crash => {
+                format!("how: {}, side: <before|after>, hold: {failovers:.1}T, down: 0.02T", crash.word())
+            }
+        })
+    }
+
+    fn expand_window(&mut self, text: &str, own: Vec<(&'static str, String)>) -> Option<Vec<FaultStep>> {
+        let mut own = Vec::from_iter(own.into_iter().map(|(name, text)| (name, vec![text])));
+        if !Moment::Leader.is_visible(&self.facts) {
+            own.push(("round-start", vec!["wait: write".to_owned()]));
+        }
+        self.expand_with(text, own, usize::MAX)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use rand::SeedableRng;
+    use rand_chacha::ChaCha12Rng;
+
+    use crate::episode::{self, Guide};
+    use crate::options::SearchOptions;
+    use crate::overlaps::choice::{Aims, WindowChooser};
+    use crate::overlaps::ledger::Ledger;
+    use crate::situations::choice::Offer;
+    use crate::subject::Subject;
+
+    #[test]
+    fn a_store_takes_every_look_and_window_of_its_table_under_quiet_and_busy_loads() {
+        let etcd = Subject::from_store("etcd-gateway", &[], &suite::vocabulary()).unwrap();
+        let etcd = Subject { failover_ns: 1_000_000_000, fails_over: true, ..etcd };
+        let (options, layout, nothing) =
+            (&SearchOptions::TUNED, Offer::new(&etcd).overlaps, Ledger::default());
+        let mut seen = layout.outline(&nothing, &options.overlaps);
+        assert_eq!(
+            seen.unseen(),
+            [
+                "calls",
+                "catch-up",
+                "compact",
+                "defragment",
+                "election",
+                "install",
+                "recovery",
+                "take-snapshot"
+            ]
+        );
+        seen.activities.values_mut().for_each(|points| points.push("write $SYS/<T".to_owned()));
+        let chooser = |this_hunt| WindowChooser {
+            options: &options.overlaps,
+            layout: &layout,
+            earlier_hunts: &nothing,
+            this_hunt,
+            banned: &[],
+            avoided: const { &BTreeSet::new() },
+            fill_writes: 0,
+        };
+        let (mut aims, mut random, mut rates) = (Aims::default(), ChaCha12Rng::seed_from_u64(1), Vec::new());
+        for seed in 0..testkit::quick_or_full(15, 100) {
+            let mut windows = chooser(&nothing).looks(0, &mut aims);
+            if windows.is_empty() {
+                windows = chooser(&seen).windows(3, &mut aims, &mut random);
+            }
+            let guide = Guide { windows, ..Guide::default() };
+            let episode = episode::draw(&etcd, seed, &guide, options).unwrap().unwrap();
+            assert_eq!(
+                episode.text.matches("- crash-at").count(),
+                guide.windows.len(),
+                "{guide:?}",
+                guide = guide.windows
+            );
+            rates.extend(episode.suite.workload.rate);
+        }
+        assert!(rates.iter().any(|rate| *rate < 5.0) && rates.iter().any(|rate| *rate > 10.0), "{rates:?}");
+    }
+}
