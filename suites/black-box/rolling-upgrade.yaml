@@ -58,6 +58,14 @@ procedures:
               - get: { at: N, key: swapped, client: checker }
               - get: { at: N, key: deleted, client: checker }
 
+  # The clients may all have moved to the leader, so no follower of the other version would pass their calls on.
+  update-at-follower:
+    takes: [node]
+    steps:
+      - call: update-each-way
+        with: { node: node }
+      - call: read-updates
+
   # Stops the leader `node`, and starts it again in the same version once it has a successor.
   hand-over:
     takes: [node]
@@ -138,6 +146,8 @@ matrix:
             label: no_effect
             note: The old node lost its leadership while its followers were upgraded, so no old leader had new followers.
       - call: some-writes
+      - call: update-at-follower
+        with: { node: first(peers(L)) }
       - call: update-each-way
         with: { node: L }
       - if: role(L) = leader and crashed() = {}
@@ -192,6 +202,8 @@ matrix:
             label: no_effect
             note: No upgraded node became the leader.
       - call: some-writes
+      - call: update-at-follower
+        with: { node: first(Old) }
       - if: role(P) = leader and crashed() = {}
         optional: true
         then:

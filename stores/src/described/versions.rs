@@ -12,28 +12,32 @@ use crate::version::Version;
 
 /// The setting that a path stands for.
 const PROGRAM: &str = "program";
-/// The programs that run a script which a later word names.
-const INTERPRETERS: [&str; 12] =
-    ["sh", "bash", "dash", "env", "python", "pypy", "java", "node", "ruby", "perl", "php", "lua"];
+const SHELLS: [&str; 3] = ["sh", "bash", "dash"];
+/// The other programs that run a script which a later word names.
+const INTERPRETERS: [&str; 9] = ["env", "python", "pypy", "java", "node", "ruby", "perl", "php", "lua"];
 
-fn is_interpreter(program: &Path) -> bool {
+fn is_among(program: &Path, names: &[&str]) -> bool {
     let name = program.file_name().unwrap_or_default().to_string_lossy();
-    INTERPRETERS.contains(&name.trim_end_matches(|sign: char| sign.is_ascii_digit() || sign == '.'))
+    names.contains(&name.trim_end_matches(|sign: char| sign.is_ascii_digit() || sign == '.'))
 }
 
-/// The position of the word that `path` stands for: the first one, or else the script that an interpreter runs.
+/// The position of the word that `path` stands for: the script of an interpreter if that has the same extension, or else the first
+/// word. Only a shell can replace a shell.
 fn place_of_program(words: &[String], folder: &Path, path: &Path) -> Option<usize> {
-    if !is_interpreter(words.first()?.as_ref()) || is_interpreter(path) {
+    let runs_scripts = |program: &Path| is_among(program, &SHELLS) || is_among(program, &INTERPRETERS);
+    let first = Path::new(words.first()?);
+    if !runs_scripts(first) || runs_scripts(path) {
         return Some(0);
     }
-    words.iter().skip(1).position(|word| folder.join(word).is_file()).map(|at| at + 1)
+    let script = (1..words.len()).find(|at| folder.join(&words[*at]).is_file());
+    let script = script.filter(|at| Path::new(&words[*at]).extension() == path.extension());
+    script.or((!is_among(first, &SHELLS)).then_some(0))
 }
 
-/// The command with `path` as its program. A script of the same type keeps its interpreter.
+/// The command with `path` as its program.
 pub(super) fn with_program(mut words: Vec<String>, folder: &Path, path: &Path) -> Vec<String> {
     if let Some(at) = place_of_program(&words, folder, path) {
-        let is_same_type = path.extension().is_some_and(|own| Path::new(&words[at]).extension() == Some(own));
-        words.splice(if is_same_type { at } else { 0 }..=at, [path.display().to_string()]);
+        words[at] = path.display().to_string();
     }
     words
 }
@@ -142,7 +146,7 @@ mod tests {
         };
         assert_eq!(replaced("./kv build.rs", "/old"), "/old build.rs");
         assert_eq!(replaced("python3 -B build.rs n1", "/old.rs"), "python3 -B /old.rs n1");
-        assert_eq!(replaced("python3 -B build.rs n1", "/old"), "/old n1");
+        assert_eq!(replaced("python3 -B build.rs n1", "/wrapper"), "/wrapper -B build.rs n1");
         assert_eq!(replaced("python3 build.rs", "/venv/bin/python3.12"), "/venv/bin/python3.12 build.rs");
         assert_eq!(replaced("sh -c server", "/old"), "sh -c server");
     }
