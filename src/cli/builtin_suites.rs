@@ -16,13 +16,19 @@ const SHORT: usize = 20;
 
 static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/suites.rs"));
 
+/// The one portable scenario that is a part of the gate, and can therefore be run by its name. It is no general suite.
+const UPGRADE: BuiltinSuite = BuiltinSuite {
+    file: "rolling-upgrade.yaml",
+    text: include_str!("../../suites/black-box/rolling-upgrade.yaml"),
+};
+
 /// The suites, sorted by name.
 pub(super) fn all() -> impl Iterator<Item = BuiltinSuite> {
     FILES.iter().map(|&(file, text)| BuiltinSuite { file, text })
 }
 
 pub(super) fn find(name: &str) -> Option<BuiltinSuite> {
-    all().find(|built_in| built_in.name() == name)
+    all().chain([UPGRADE]).find(|built_in| built_in.name() == name)
 }
 
 impl BuiltinSuite {

@@ -44,8 +44,8 @@ fn uncalled_functions(judgement: &Judgement) -> Option<Bilingual> {
         Bilingual::new(|language| {
             localized!(
                 language,
-                "没有调用 `{names}`。存储文件写了 `upgrade` 时，`raftcheck run` 会在每种负载下升级。",
-                "No client called `{names}`. With `upgrade` in the store file, `raftcheck run` upgrades under each workload."
+                "没有调用 `{names}`。存储文件写了 `upgrade` 时，可以用 `raftcheck run rolling-upgrade --workload KIND` 测试它们。",
+                "No client called `{names}`. With `upgrade` in the store file, `raftcheck run rolling-upgrade --workload KIND` tests them."
             )
         })
     })

@@ -207,9 +207,10 @@ impl<'a> Measurements<'a> {
 /// Reads a scenario again with the measured failover, and takes over the times that depend on it.
 fn fit_scenario(args: &Args, loaded: &mut LoadedSuite, failover_ns: u64) {
     let (store, vocabulary) = loaded.suite.system.word_and_vocabulary();
+    let of_gate = matches!(loaded.part, GatePart::Optional(_)).then(|| loaded.suite.workload.kind.clone());
     let replaced = Replaced {
         store: Some(&store),
-        workload: args.workload.as_deref(),
+        workload: of_gate.as_deref().or(args.workload.as_deref()),
         nodes: Some(loaded.suite.system.nodes),
         failover_ns: Some(failover_ns),
     };

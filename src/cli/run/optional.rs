@@ -65,7 +65,7 @@ fn upgrades(
             case: Case::Worst,
         };
         let mut suite = scenario::fit(replaced, source, &args.set, vocabulary).ok()?.suite;
-        suite.cell = further.map(str::to_owned).or(suite.cell);
+        suite.name.extend(further.map(|kind| format!("-{kind}")));
         Some(LoadedSuite {
             file: UPGRADE.to_owned(),
             word: UPGRADE.to_owned(),
