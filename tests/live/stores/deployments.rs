@@ -43,6 +43,7 @@ fn a_node_gets_the_stop_signal_of_its_store_file() -> Vec<testkit::Case> {
 stop() { kill -KILL $!; wait $!; echo "got $1, and the server ended with $?"; exit; }
 trap 'stop USR1' USR1
 trap 'stop TERM' TERM
+trap 'while kill -0 $! 2>/dev/null; do wait $!; done; echo "got USR2, and so has the server"; exit' USR2
 wait
 "#;
     let service = "services: { db: sh shell.sh node.py, side: sleep 1000 }";
@@ -55,8 +56,8 @@ wait
         ("services", format!("{service}\nstop: {{ to: main }}"), "got TERM, and the server ended with 137"),
         (
             "all",
-            "start: sh shell.sh node.py\nstop: { signal: USR1, to: all }".to_owned(),
-            "got USR1, and the server ended with 138",
+            "start: sh shell.sh node.py\nstop: { signal: USR2, to: all }".to_owned(),
+            "got USR2, and so has the server",
         ),
     ];
     let case = |(name, start, said): (&str, String, &'static str)| {
