@@ -67,7 +67,7 @@ impl fmt::Display for Version {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct Upgrade {
-    /// It is empty if the file leaves the old version to `--upgrade-from`.
+    /// The old version. It is empty if the store file leaves that to `--upgrade-from`.
     pub from: Version,
     /// Whether the old version need not run on data that the new one has touched.
     pub is_one_way: bool,

@@ -132,18 +132,18 @@ impl Cluster {
 
 impl Injector {
     async fn run(mut self) -> Vec<CrashPointHit> {
-        let (mut hits, mut strikes) = (Vec::new(), 0);
+        let (mut hits, mut injections) = (Vec::new(), 0);
         while let Some(first) = self.next_arrival().await {
             let mut caught = self.gather(first).await;
             let hold = self.hold_first(&mut caught).await;
             let hit = self.inject(caught).await;
             let victims = hit.as_ref().map(|hit| hit.nodes.clone()).unwrap_or_default();
-            strikes += u64::from(hold.is_some() || hit.is_some());
+            injections += u64::from(hold.is_some() || hit.is_some());
             for hit in hold.into_iter().chain(hit) {
                 self.cluster.points.iter().for_each(|registry| registry.note(hit.clone()));
                 hits.push(hit);
             }
-            let has_more = strikes < self.armed.strikes;
+            let has_more = injections < self.armed.strikes;
             if !has_more {
                 self.entries.clear();
             }

@@ -245,7 +245,7 @@ pub struct Cluster {
     hosts: Hosts,
     members: Vec<(NodeId, IpAddr)>,
     programs: Programs,
-    /// It gets each node whose call is held at a crash point.
+    /// The callback that is told each node whose call is held at a crash point.
     hold_reporter: std::sync::OnceLock<Box<dyn Fn(NodeId) + Send + Sync>>,
     node_repairs: parking_lot::Mutex<Vec<NodeRepair>>,
     /// The leaders of each role and shard, if a former leader needs an operator's step.

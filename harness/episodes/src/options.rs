@@ -90,7 +90,7 @@ pub struct OverlapOptions {
     pub shared_row_weight: f64,
     /// After n tries, the weight of a cell is divided by (1 + n) to this power.
     pub cell_decay: i32,
-    /// This many filler writes take as much processor time as a window.
+    /// The number of filler writes that the choice of cells counts as the cost of one window.
     pub fill_writes_per_window: f64,
     /// The lowest rate of calls, in a second and in a failover time. The steps of a window wait for writes.
     pub rate_min: f64,

@@ -61,7 +61,7 @@ pub struct Image {
 }
 
 impl Image {
-    /// Its file under these settings, with `{folder}` left in it.
+    /// The file of the image under these settings, with `{folder}` left in it.
     pub(super) fn name(&self, settings: &PlaceholderValues) -> String {
         fill(&self.file, settings, Escaping::Plain)
     }
@@ -70,7 +70,7 @@ impl Image {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct UnpackedImage {
     pub directory: PathBuf,
-    /// Its `STOPSIGNAL`.
+    /// The number of the signal that the image names as `STOPSIGNAL`.
     pub stop_signal: Option<i32>,
 }
 

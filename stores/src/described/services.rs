@@ -109,7 +109,7 @@ impl Header {
 
 struct Supervised<'w> {
     header: Header,
-    /// Its position among the services.
+    /// The index of this service in `RECIPIENTS`.
     position: usize,
     /// Whether all other children of this process are orphans of this service.
     has_own_supervisor: bool,

@@ -51,7 +51,7 @@ impl Description {
         (!old.is_empty()).then_some(old)
     }
 
-    /// The same version, with its path as a setting if the nodes are started with a setting for their program.
+    /// Turns the path of a version into a setting, if the nodes are started with a setting for their program.
     pub fn version_as_settings(&self, mut version: Version) -> Version {
         let is_setting = self.settings.iter().any(|setting| setting.name == PROGRAM && setting.is_open);
         if let Some(path) = version.path.take_if(|_| is_setting && self.starts_with_setting(PROGRAM)) {

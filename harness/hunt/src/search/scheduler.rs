@@ -81,7 +81,6 @@ fn share(strategy: Strategy, subject: &Subject) -> f64 {
         // The bundled node has failpoints and faults on single messages, which only the patterns use.
         Overlaps if subject.has_failpoints() => 11.0,
         Patterns if subject.has_failpoints() => 21.0,
-        // Its clusters are mostly quiet, so they take less than their share of the processors.
         Overlaps => 54.0,
         Rounds => 14.0,
         Snapshots => 9.0,
