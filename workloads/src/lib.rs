@@ -13,6 +13,7 @@
 mod draw;
 mod keys;
 pub mod kinds;
+mod mixed;
 mod own_keys;
 mod pace;
 mod settings;
@@ -24,6 +25,7 @@ mod values;
 mod write_once;
 
 pub use kinds::{WorkloadKind, find, registry};
+pub use mixed::{Mixed, further_kinds, owner, takes_further_kinds};
 pub use own_keys::OWN_KEYS;
 pub use pace::Paced;
 pub use step::{Context, Step, Workload, is_write};

@@ -60,6 +60,10 @@ impl<W: Workload> Workload for Paced<W> {
     fn next_final_read(&mut self, answered: &Op, reply: &Reply) -> Option<Op> {
         self.inner.next_final_read(answered, reply)
     }
+
+    fn follow_up(&self, update: &Op, reply: &Reply) -> Option<Op> {
+        self.inner.follow_up(update, reply)
+    }
 }
 
 #[cfg(test)]

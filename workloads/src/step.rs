@@ -44,6 +44,11 @@ pub trait Workload: Send {
     fn next_final_read(&mut self, _answered: &Op, _reply: &Reply) -> Option<Op> {
         None
     }
+
+    /// The call that shows whether a node knows of an acknowledged update. It changes no value, and is not reported to the workload.
+    fn follow_up(&self, _update: &Op, _reply: &Reply) -> Option<Op> {
+        None
+    }
 }
 
 impl<W: Workload + ?Sized> Workload for Box<W> {
@@ -61,6 +66,10 @@ impl<W: Workload + ?Sized> Workload for Box<W> {
 
     fn next_final_read(&mut self, answered: &Op, reply: &Reply) -> Option<Op> {
         (**self).next_final_read(answered, reply)
+    }
+
+    fn follow_up(&self, update: &Op, reply: &Reply) -> Option<Op> {
+        (**self).follow_up(update, reply)
     }
 }
 

@@ -199,6 +199,22 @@ impl Recording {
         self.events += added;
     }
 
+    /// The operations on some of the keys. Each keeps the positions of its events.
+    pub fn on_keys(&self, is_wanted: impl Fn(&Key) -> bool) -> Recording {
+        let mut part = self.clone();
+        part.rows.retain(|row| is_wanted(self.ops[row.op as usize].key()));
+        // Checks also look at the tables, so those must not keep the requests of other keys.
+        let mut numbers: FxHashMap<u32, u32> = FxHashMap::default();
+        part.ops.clear();
+        for row in &mut part.rows {
+            row.op = *numbers.entry(row.op).or_insert_with(|| {
+                part.ops.push(self.ops[row.op as usize].clone());
+                part.ops.len() as u32 - 1
+            });
+        }
+        part
+    }
+
     /// The approximate memory of the recording, in bytes.
     pub fn bytes(&self) -> usize {
         let values = self.ops.iter().map(Op::heap_bytes).chain(self.outcomes.iter().map(Outcome::heap_bytes));

@@ -56,7 +56,7 @@ impl Cluster {
         self.points.as_ref().map(|registry| registry.passes()).unwrap_or_default()
     }
 
-    /// When the nodes of each armed crash point first came to each point, oldest first.
+    /// When the nodes of each armed crash point came to each point for the first few times, oldest first.
     pub fn first_passes(&self) -> Vec<(Instant, String)> {
         self.points.as_ref().map(|registry| registry.first_passes()).unwrap_or_default()
     }
@@ -66,8 +66,8 @@ impl Cluster {
         self.points.as_ref().map(|registry| registry.hits()).unwrap_or_default()
     }
 
-    /// From now on, `report` gets each node as soon as one of its calls is held. Only the first reporter counts.
-    pub fn report_holds(&self, report: impl Fn(NodeId) + Send + Sync + 'static) {
+    /// From now on, `report` gets each node as soon as one of its calls is held, with the length of the hold. Only the first reporter counts.
+    pub fn report_holds(&self, report: impl Fn(NodeId, Duration) + Send + Sync + 'static) {
         self.hold_reporter.get_or_init(|| Box::new(report));
     }
 
@@ -129,6 +129,8 @@ impl Cluster {
         }
     }
 }
+
+pub(super) type HoldReporter = Box<dyn Fn(NodeId, Duration) + Send + Sync>;
 
 impl Injector {
     async fn run(mut self) -> Vec<CrashPointHit> {
@@ -223,10 +225,11 @@ impl Injector {
 
     /// Lets the calls of these nodes wait. Returns early if the crash point is disarmed.
     async fn hold(&mut self, caught: &[Caught]) {
+        let length = Duration::from_millis(self.armed.held_ms());
         for (arrival, _) in caught {
-            self.cluster.hold_reporter.get().into_iter().for_each(|report| report(arrival.node));
+            self.cluster.hold_reporter.get().into_iter().for_each(|report| report(arrival.node, length));
         }
-        self.wait(Duration::from_millis(self.armed.held_ms())).await;
+        self.wait(length).await;
     }
 
     /// Holds the calls before another fault, if that was asked for. It keeps those that still wait then, unless the crash point was

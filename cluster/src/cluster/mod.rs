@@ -246,7 +246,7 @@ pub struct Cluster {
     members: Vec<(NodeId, IpAddr)>,
     programs: Programs,
     /// The callback that is told each node whose call is held at a crash point.
-    hold_reporter: std::sync::OnceLock<Box<dyn Fn(NodeId) + Send + Sync>>,
+    hold_reporter: std::sync::OnceLock<crash_points::HoldReporter>,
     node_repairs: parking_lot::Mutex<Vec<NodeRepair>>,
     /// The leaders of each role and shard, if a former leader needs an operator's step.
     successions:

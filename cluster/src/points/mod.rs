@@ -172,6 +172,9 @@ impl Held {
     }
 }
 
+/// How many passes of each point are noted for an armed crash point.
+const FIRST_PASSES: u64 = 3;
+
 /// The crash points of one cluster, and which of them are armed.
 #[derive(Debug)]
 pub(crate) struct CrashPointRegistry(Mutex<RegistryState>);
@@ -194,8 +197,8 @@ struct ArmedEntry {
     arrivals: mpsc::UnboundedSender<Arrival>,
     passed: u64,
     used: BTreeSet<String>,
-    /// The points that its nodes have come to.
-    seen: BTreeSet<String>,
+    /// How often its nodes have come to each point.
+    seen: BTreeMap<String, u64>,
     state: ArmedState,
 }
 
@@ -210,6 +213,13 @@ enum ArmedState {
 impl ArmedEntry {
     fn watches(&self, node: NodeId, stage: Stage) -> bool {
         self.armed.nodes.contains(&node) && self.armed.stage.is_none_or(|wanted| wanted == stage)
+    }
+
+    /// Counts a pass, and returns its number.
+    fn count(&mut self, point: &str) -> u64 {
+        let passes = self.seen.entry(point.to_owned()).or_default();
+        *passes += 1;
+        *passes
     }
 
     fn catches(&mut self, node: NodeId, point: &str, stage: Stage) -> bool {
@@ -264,7 +274,7 @@ impl CrashPointRegistry {
             arrivals,
             passed: 0,
             used: BTreeSet::new(),
-            seen: BTreeSet::new(),
+            seen: BTreeMap::new(),
             state: ArmedState::Open,
         };
         self.locked().armed_points.push(set);
@@ -331,7 +341,7 @@ impl CrashPointRegistry {
             last.pop_front();
         }
         last.push_back((Instant::now(), point.clone()));
-        let is_first = |set: &mut ArmedEntry| set.watches(node, stage) && set.seen.insert(point.clone());
+        let is_first = |set: &mut ArmedEntry| set.watches(node, stage) && set.count(&point) <= FIRST_PASSES;
         if locked.first_passes.len() < POINTS_MAX && locked.armed_points.iter_mut().any(is_first) {
             locked.first_passes.push((Instant::now(), point.clone()));
         }

@@ -268,6 +268,10 @@ impl Clients {
         self.idle.extend((known..count).map(|client| Reverse((0, client))));
     }
 
+    pub(super) fn follow_up(&self, update: &Op, reply: &Reply) -> Option<Op> {
+        self.workload.follow_up(update, reply)
+    }
+
     pub(super) fn has_open_writes(&self) -> bool {
         !self.writing.is_empty()
     }

@@ -104,6 +104,14 @@ impl Cues {
 
     /// Takes note of a moment. The next cue counts from `at`, because the news may be late.
     pub(super) fn happened(&mut self, moment: Moment, actor: NodeId, at: Nanos) {
+        // A step of writes may itself bring about the hold that the next step waits for.
+        for chain in self.open.iter_mut().filter(|_| moment == Moment::Held) {
+            if let (Some(Cue::Writes(_)), Some(Cue::After(Moment::Held))) =
+                (chain.cues.front(), chain.cues.get(1))
+            {
+                chain.cues.remove(1);
+            }
+        }
         for chain in self.open.iter_mut().filter(|chain| chain.awaited() == Some(moment) && at >= chain.since)
         {
             chain.since = at;
@@ -207,6 +215,17 @@ mod tests {
         assert_eq!(cues.due(117).faults, [(FAULT, Some(NodeId(2)))]);
         assert!(cues.steps_are_done());
         assert_eq!(cues.missed, [(Moment::Vote, 1)].into());
+    }
+
+    #[test]
+    fn a_hold_during_a_step_of_writes_is_not_awaited_after_it() {
+        let mut cues = Cues::new(100, None);
+        let fill = WritesStep::Fill { writes: 9, within_ns: 1000 };
+        cues.set_steps([Cue::Writes(fill), Cue::After(Moment::Held), Cue::Fault(FAULT)].into());
+        cues.happened(Moment::Held, NodeId(2), 10);
+        assert_eq!(cues.due(20), Due::default());
+        cues.writes_have_ended(30);
+        assert_eq!(cues.due(30).faults, [(FAULT, None)]);
     }
 
     #[test]

@@ -34,6 +34,7 @@
 
 mod clients;
 mod cues;
+mod follow_ups;
 mod freezes;
 mod phases;
 pub mod player;
@@ -47,6 +48,7 @@ use checker::history::{Op, Outcome, ProcessId};
 use clients::Clients;
 pub use cues::{Cue, Cues};
 use events::moment::Moment;
+use follow_ups::FollowUps;
 use phases::Phases;
 use player::{Player, ScriptCommand, ScriptEvent, ScriptProgress, WatchList};
 pub use rereads::Readers;
@@ -142,6 +144,8 @@ pub enum DirectorEvent {
         op: Op,
         outcome: Outcome,
     },
+    /// The answer to [`DirectorCommand::FollowUp`].
+    FollowedUp { op: Op, outcome: Outcome },
     /// A fault that was asked for is in force, in full or in part.
     Installed { id: u64 },
     /// A fault that was asked for was skipped.
@@ -178,6 +182,12 @@ pub enum DirectorCommand {
         /// The client, from 0.
         client: usize,
         /// Under which process to record it.
+        process: ProcessId,
+        op: Op,
+    },
+    /// Record the invocation, and send the call through a further client that is at home at this node.
+    FollowUp {
+        node: NodeId,
         process: ProcessId,
         op: Op,
     },
@@ -235,6 +245,7 @@ pub struct Director {
     settings: DirectorSettings,
     phases: Phases,
     clients: Clients,
+    follow_ups: FollowUps,
     calls: CallCounts,
     cues: Cues,
     writes: WriteControl,
@@ -259,6 +270,7 @@ impl Director {
             phases: Phases::new(&settings),
             settings,
             clients,
+            follow_ups: FollowUps::default(),
             calls: CallCounts::default(),
             player: None,
             is_held: false,
@@ -285,6 +297,11 @@ impl Director {
     /// Takes more steps after those of the scenario, until [`ScriptEvent::Closed`].
     pub fn stay_open(&mut self) {
         self.player.iter_mut().for_each(|(player, _)| player.stay_open());
+    }
+
+    /// Lets the calls follow the hold of a node's file operation, until this time.
+    pub fn follow_hold(&mut self, node: NodeId, until: Nanos) {
+        self.follow_ups.hold(node, until);
     }
 
     /// Lets the final reads wait for [`DirectorEvent::Released`].
@@ -375,6 +392,11 @@ impl Director {
             DirectorEvent::Script(event) => self.hear(now, event, actions),
             DirectorEvent::Completed { client, process, op, outcome } => {
                 self.completed(now, client, process, &op, &outcome);
+                actions.extend(self.follow_up(now, &op, &outcome));
+            }
+            DirectorEvent::FollowedUp { op, outcome } => {
+                self.count(&outcome);
+                self.follow_ups.completed(&op);
             }
             DirectorEvent::Written => {
                 self.writes.step_has_ended(self.phases.lasted(now));
@@ -439,6 +461,12 @@ impl Director {
             self.phases.acknowledged(!workloads::is_write(op));
             self.restart_convergence(now);
         }
+    }
+
+    fn follow_up(&mut self, now: Nanos, op: &Op, outcome: &Outcome) -> Option<DirectorCommand> {
+        let Outcome::Ok(reply) = outcome else { return None };
+        let is_due = self.phases.phase() == Phase::Faults && workloads::is_write(op);
+        self.follow_ups.call(now, || is_due.then(|| self.clients.follow_up(op, reply))?)
     }
 
     /// When to come back with [`DirectorEvent::Due`] if nothing else happens.

@@ -106,6 +106,7 @@ fn drive_director(
                     .push((now, DirectorEvent::Readers(Readers { clients: vec![0, 1], is_sample: false }))),
                 DirectorCommand::Undo { .. } | DirectorCommand::Enter(_) | DirectorCommand::Script(_) => {}
                 DirectorCommand::Stop(_) => return log,
+                DirectorCommand::FollowUp { .. } => panic!("no call is held"),
             }
         }
     }

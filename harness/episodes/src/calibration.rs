@@ -4,6 +4,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 
 use events::moment::Moment;
 use judge::{JudgeLimits, Judged};
+use rundir::RunRecord;
 use rundir::layout::RunDir;
 use runs::LateCode;
 use runs::failover;
@@ -54,6 +55,9 @@ pub struct Calibration {
     /// How many writes a node must miss until it needs a snapshot. `None` if that was not seen.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshot_writes: Option<u64>,
+    /// The same if its peers restart after those writes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub snapshot_writes_with_restart: Option<u64>,
 }
 
 impl Subject {
@@ -134,4 +138,42 @@ pub fn speed_remark(speed: u32, why: &str) -> String {
         "the hunt went on at 1x, because a run at {speed}x said: {}",
         why.lines().next().unwrap_or_default()
     )
+}
+
+/// The size of the last fill that began before the first snapshot was installed.
+pub fn writes_before_install(record: &RunRecord) -> Option<u64> {
+    let first_fill = record.writes.first()?.at;
+    let mut moments = record.moment_times.iter();
+    let install = moments.find(|seen| seen.moment == Moment::Install && seen.at > first_fill)?;
+    let fill = record.writes.iter().rfind(|fill| fill.at < install.at)?;
+    Some(fill.step.writes().min(fill.acknowledged))
+}
+
+#[cfg(test)]
+mod tests {
+    use rundir::{MomentRecord, WritesRecord};
+    use suite::WritesStep;
+
+    use super::*;
+
+    #[test]
+    fn the_amount_is_that_of_the_absence_which_ended_with_a_snapshot() {
+        let fill = |(at, writes)| WritesRecord {
+            acknowledged: writes,
+            ..WritesRecord::new(WritesStep::Fill { writes, within_ns: 1 }, at, None)
+        };
+        let amount = |installs: &[u64]| {
+            let install = |at: &u64| MomentRecord {
+                moment: Moment::Install,
+                node: serde_json::from_str("2").unwrap(),
+                at: *at,
+            };
+            writes_before_install(&RunRecord {
+                writes: [(10, 100), (20, 400), (30, 1600)].map(fill).to_vec(),
+                moment_times: installs.iter().map(install).collect(),
+                ..RunRecord::empty()
+            })
+        };
+        assert_eq!([amount(&[]), amount(&[5]), amount(&[5, 25, 35])], [None, None, Some(400)]);
+    }
 }

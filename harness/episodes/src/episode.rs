@@ -5,6 +5,7 @@ mod rounds;
 mod topic;
 mod transactions;
 mod windows;
+mod workloads;
 mod writes;
 
 use std::collections::BTreeSet;
@@ -30,9 +31,10 @@ use super::options::{EpisodeOptions, SearchOptions};
 use super::overlaps::Window;
 use super::situations::{Pair, READ_ERROR};
 use super::subject::{FaultSource, Subject, can_spare_a_node};
-use super::topic::EpisodeTopic;
+use super::topic::{EpisodeTopic, MIXED_VERSIONS};
 use super::{coverage, profile, value_sizes};
 
+pub use self::workloads::single_workloads;
 pub use writes::snapshot_probe;
 
 /// How often a text of the grammar is drawn until the store can take it.
@@ -58,14 +60,16 @@ pub struct Guide {
     /// If there are any, the episode consists of these windows.
     pub windows: Vec<Window>,
     /// If there is one, the episode is about this topic, provided that the store can take it.
-    pub topic: Option<EpisodeTopic>,
+    pub topic: Option<&'static EpisodeTopic>,
+    /// For a topic that looks for leaks: how often it repeats its fault.
+    pub cycles: u32,
     /// If there are any, the episode has one round for each of these pairs.
     pub rounds: Vec<Pair>,
     /// The kind of workload that it must have. With `rounds`, this is its first episode: the store's actions come before the rounds,
     /// and all nodes restart after them, because a store has separate code to compact and to recover each kind of data.
     pub workload: Option<String>,
-    /// For a topic that crashes a node at any file operation: the known points, if some of them have led to a finding.
-    pub points_without_findings: Option<Vec<String>>,
+    /// Whether all workloads that can share a run do so.
+    pub has_all_workloads: bool,
     /// Whether its cluster has one node.
     pub has_single_node: bool,
     /// Whether it must have a workload with values from empty to large, if there is one.
@@ -130,21 +134,7 @@ fn candidate(
 ) -> Option<Suite> {
     let mut random = ChaCha12Rng::seed_from_u64(seed);
     random.set_stream(stream);
-    let is_wanted = |base: &&Suite| {
-        let fits_topic = match guide.topic {
-            _ if guide.workload.is_some() => return guide.workload.as_ref() == Some(&base.workload.kind),
-            _ if guide.has_sized_values => value_sizes::takes_sizes(base),
-            Some(EpisodeTopic::StuckLeader) => leases::has_leases(base),
-            None if guide.crash_points.is_none() => true,
-            // Other workloads show more of what a crash point, a shutdown or a damaged file loses.
-            _ => !leases::has_leases(base),
-        };
-        fits_topic && !guide.avoided.contains(&subject.workload_of(base))
-    };
-    let fitting: Vec<&Suite> = subject.bases.iter().filter(|base| guide.start.takes(base)).collect();
-    let with_weight = |base| std::iter::repeat_n(base, weight_of_workload(base, &options.episode));
-    let wanted: Vec<&Suite> = fitting.iter().copied().filter(is_wanted).flat_map(with_weight).collect();
-    let suite = wanted.choose(&mut random).or_else(|| fitting.choose(&mut random)).copied()?.clone();
+    let suite = workloads::draw(subject, guide, &options.episode, &mut random)?;
     let mut draft = Draft::new(subject, suite, &options.episode, &guide.banned, random);
     draft.draw_cluster_and_clients(guide);
     let mut plan = draft.faults(guide, seed, options)?;
@@ -152,12 +142,14 @@ fn candidate(
         draft.let_clients_race();
         plan.steps.splice(..0, draft.expand("$plain-calm").unwrap_or_default());
     }
-    if guide.topic != Some(EpisodeTopic::MixedVersions) {
+    if guide.topic != Some(&MIXED_VERSIONS) {
         draft.add_upgrades(&mut plan.steps);
     }
     plan.within_ns = Some(draft.failovers(WITHIN_FAILOVERS as f64));
+    // The calm end takes as long as the faults, so only an episode of leases alone has it.
     if let Some(times) = draft.lease_times
-        && !guide.topic.is_some_and(EpisodeTopic::looks_for_leaks)
+        && draft.suite.workload.also.is_empty()
+        && guide.cycles == 0
     {
         times.add_calm_end(&mut draft.suite, &mut plan, &options.episode.leases);
     }
@@ -173,15 +165,8 @@ fn candidate(
     Some(suite)
 }
 
-/// The weight with which a workload is drawn. Grown clusters and stuck leaders give some workloads episodes
-/// of their own, so the other workloads weigh more.
-fn weight_of_workload(base: &Suite, options: &EpisodeOptions) -> usize {
-    let has_own_episodes = Start::ManyKeys.takes(base) || leases::has_leases(base);
-    if has_own_episodes { 1 } else { options.new_cluster_workload_weight }
-}
-
 /// An episode while it is drawn.
-struct Draft<'a> {
+pub(crate) struct Draft<'a> {
     subject: &'a Subject,
     options: &'a EpisodeOptions,
     suite: Suite,
@@ -256,10 +241,9 @@ impl<'a> Draft<'a> {
             self.of_mix()?
         } else if let Some(plan) = self.of_windows(&guide.windows, &options.overlaps) {
             return Some(plan);
-        } else if let Some(plan) = self.of_rounds(guide, &options.rounds) {
+        } else if let Some(plan) = self.of_rounds(guide, options) {
             return Some(plan);
-        } else if let Some(plan) = guide.topic.and_then(|topic| self.of_topic(topic, guide, &options.topics))
-        {
+        } else if let Some(plan) = guide.topic.and_then(|topic| (topic.plan)(self, guide, options)) {
             return Some(plan);
         } else if let Some(plan) = guide.crash_points.as_ref().and_then(|choice| self.of_crash_points(choice))
         {
@@ -362,19 +346,18 @@ impl<'a> Draft<'a> {
         }
         let tcp_retry_ns = self.failovers(self.options.tcp_retry_failovers);
         self.suite.system.tcp_retry_ns = (tcp_retry_ns < USUAL_TCP_RETRY_NS).then_some(tcp_retry_ns);
-        let keys = self.pick(self.options.keys);
-        self.suite
-            .workload
-            .settings
-            .0
-            .entry("keys".to_owned())
-            .and_modify(|count| *count = Param::Count(keys));
+        let (keys, workload) = (self.pick(self.options.keys), &mut self.suite.workload);
+        for settings in workload.also.iter_mut().map(|(_, settings)| settings).chain([&mut workload.settings])
+        {
+            settings.0.entry("keys".to_owned()).and_modify(|count| *count = Param::Count(keys));
+        }
         if self.subject.faults != FaultSource::Mix {
             let has_sizes = guide.has_sized_values || self.chance(self.options.value_sizes.share);
             if has_sizes
                 && !guide.has_racing_clients
                 && guide.windows.is_empty()
-                && guide.topic.is_none_or(EpisodeTopic::takes_large_values)
+                && self.suite.workload.also.is_empty()
+                && guide.topic.is_none_or(|topic| topic.takes_any_load)
             {
                 self.subject.value_range.draw(
                     &mut self.suite,
@@ -383,17 +366,18 @@ impl<'a> Draft<'a> {
                     &mut self.random,
                 );
             }
-            self.draw_clients(guide);
+            self.draw_clients();
             self.draw_transactions();
         }
     }
 
     /// The clients, their rate and timeout, and the harmless settings that depend on that timeout.
-    fn draw_clients(&mut self, guide: &Guide) {
+    fn draw_clients(&mut self) {
         let limits = self.facts.limits;
         let speed = self.suite.system.speed;
-        let clients =
-            self.facts.serving(self.suite.system.nodes).len() * self.pick(self.options.clients_per_node);
+        // Each workload has a client at each node.
+        let per_node = self.pick(self.options.clients_per_node).max(self.suite.workload.kinds().count());
+        let clients = self.facts.serving(self.suite.system.nodes).len() * per_node;
         self.suite.workload.clients = clients.min(limits.clients.unwrap_or(usize::MAX));
         // The rate is bounded by the processors, so it is drawn in wall-clock time.
         let timer_ratio = self.subject.failover_ns as f64 / self.failover_ns as f64;
@@ -403,11 +387,7 @@ impl<'a> Draft<'a> {
         let enough = self.pick(self.options.calls_per_failover) * 1e9 / self.failover_ns as f64;
         self.suite.workload.rate =
             Some((rate / f64::from(speed)).min(enough.max(self.options.rate_min)).ceil());
-        let timeout_failovers = match guide.topic {
-            // The clients of the node that is away would otherwise spend the whole absence in a few calls.
-            Some(EpisodeTopic::LongAbsence) => self.options.call_timeout_failovers[0],
-            _ => self.pick(self.options.call_timeout_failovers),
-        };
+        let timeout_failovers = self.pick(self.options.call_timeout_failovers);
         let least_ns = limits
             .timeout_ns
             .unwrap_or(0)
@@ -513,7 +493,9 @@ impl<'a> Draft<'a> {
         if self.facts.roles.iter().any(|role| role.rejoin.is_some()) {
             alternatives.push(("member-change", vec!["$rejoin".to_owned()]));
         }
-        alternatives.extend(self.lease_times.map(|times| ("beyond-ttl", vec![times.beyond_ttl()])));
+        if let Some(beyond) = self.lease_times.map(LeaseTimes::beyond_ttl) {
+            alternatives.push(("hang", vec![format!("<0.8..2|{:.1}..{:.1}>T", beyond.start, beyond.end)]));
+        }
         alternatives.extend(self.writes_alternatives());
         alternatives
     }

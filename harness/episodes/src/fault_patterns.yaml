@@ -52,9 +52,10 @@ stale-messages:
 catching-up:
   - "$cut-off-node; wait: 0.4..1.5T; $maybe-snapshot; $heal-links; wait: 0.02..0.5T; $the-fault; $ending"
   - "$take-down-node; wait: 0.4..1.5T; $maybe-snapshot; heal: kill; after: restart; $short-delay; $the-fault; $ending"
+  - "$cut-off-node; $fill; $heal-links; wait: 0.02..1T; $the-fault; $ending"
 took-snapshot: ["<take-snapshot: { target: all }|>; wait: snapshot; $short-delay; $the-fault; $ending"]
 installed-snapshot:
-  - "<$cut-off-node|$take-down-node>; $fill; heal: [partition, hold-traffic, kill]; after: install; $short-delay; $the-fault; $ending"
+  - "<$cut-off-node|$take-down-node>; $fill; heal: [partition, hold-traffic, kill]; after: install; <$short-delay|wait: 1..2T>; $the-fault; $ending"
 restarted: ["$restart-node; after: restart; $short-delay; $the-fault; $ending"]
 new-members: ["$member-change; <after: healed|after: config|wait: 0.3..0.8T>; $short-delay; $the-fault; $ending"]
 other: ["$short-delay; $the-fault; $ending"]
@@ -112,9 +113,15 @@ torn-writes:
   - "disk-slow: { target: all, sync: 0.3..0.5T }; wait: 0.5..0.8T;
     power-failure: { target: all, unsynced: some, keep: 100%, torn: 100%, limit: none, for: 0.1T }; wait: 0.05T; heal: disk-slow;
     $heal-links; after: restart; after: write; wait: 0.1..0.3T; kill: { target: all, limit: none, for: 0.01T }; after: restart"
-inject-stop: ["$stop-signal target: $node, for: $downtime }; wait: 0.2..0.6T"]
+inject-stop:
+  - "$stop-signal target: <$node|$node|all>, for: $downtime }; wait: 0.2..0.6T"
+  - "$heal-links; <$cluster-stop|$cluster-stop|$unordered-stop>"
+inject-rolling-restart:
+  - "$heal-links; rolling-restart: { then: kill, <grace: 2T|$short-grace>, out: 0.01..0.2T, between: 0.1..1T }; after: restart; wait: 2..3T"
 downtime: [0.01T, 0.01T, 0.3..1.5T]
-inject-pause: ["pause: { target: $node, limit: none }; wait: 0.8..2T; heal: pause; $after-fault"]
+inject-pause: ["pause: { target: $node, limit: none }; wait: $hang; heal: pause; $after-fault"]
+# An episode with leases also has a time beyond their TTL here.
+hang: [0.8..2T]
 inject-partition:
   - "partition: { shape: isolate, target: $node }; wait: 1..1.8T; $after-fault"
   - "partition: { shape: isolate, target: $node }; wait: 1..1.8T; $after-fault"
@@ -127,7 +134,7 @@ inject-connections: ["connections: { target: $node, how: <reset|stall>, links: <
 inject-clock:
   - "clock: { target: $node, clocks: wall, change: <back|back|forward|freeze>, by: 5..20T, for: 2..4T }; $after-fault"
   - "clock: { target: $node, clocks: both, change: slow, drift: 9%, for: 2..4T }; $after-fault"
-inject-disk-slow: ["disk-slow: { target: $node, <sync: 0.3..1T|hold: syncs>, for: 1..2T }; $after-fault"]
+inject-disk-slow: ["disk-slow: { target: $node, <sync: 0.3..1T|hold: syncs> }; wait: $hang; heal: disk-slow; $after-fault"]
 # Failed writes and failed syncs reach different code, and so do a leader and a follower. So most rounds add a second error.
 inject-disk-error:
   - "disk-error: { target: $node, on: <sync|sync|write>, errors: <1|1|0>, limit: none }; wait: 0.2..0.6T; heal: disk-error; $after-fault;
@@ -146,16 +153,25 @@ inject-remove-member: ["remove-member: { target: $node, for: 0.5..1.5T }; wait: 
 
 # Overlaps. An episode has the names that no list below defines: the steps of its activity and of its second event, and its hold.
 window:
-  - "$round-start; $before-activity; $before-second; crash-at: { target: $node, point: any, during: $its-stage, $the-hold, limit: none };
-    $the-activity; after: held; $short-delay; $the-second; $until-released; heal: crash-at; heal: [partition, kill]; after: write; $after-window; $round-end"
+  - "$round-start; $before-second; $before-activity; crash-at: { target: $node, point: any, during: $its-stage, $the-hold, limit: none };
+    $the-activity; after: held; $until-second; $the-second; $until-released; heal: crash-at; heal: [partition, kill]; after: write; $after-window; $round-end"
+# The column without a hold.
+crashes:
+  - "$round-start; $before-activity; crash-at: { target: $node, point: any, $the-crashes, side: <before|after>, down: 0.02..0.1T, limit: none };
+    $the-activity; $until-crashed; heal: crash-at; after: write; $after-window; $round-end"
 # The damage may be only on the node's disk, and more writes or a snapshot would repair it.
-after-window: [$restart-after-few-writes, $restart-after-few-writes, $ending]
-restart-after-few-writes: ["wait: 0.2..1.5T; $restart-node; after: restart; wait: 0.3T"]
+after-window: [$restart-after-few-writes, $restart-after-few-writes, $restart-after-few-writes, $ending]
+# What an interrupted action has left may do harm only in a later action. An episode has each action of its store file in `every-action`.
+restart-after-few-writes: ["wait: 0.2..1T; $every-action; <$start-recovery|$start-recovery|$restart-node>; after: restart; wait: 0.3T"]
+# While the writes pause, the file operations are those of the action. The wait lets the store finish the last write.
+before-action: ["pause-writes: { for: $pause-length, last: <delete|delete|any> }; wait: 0.3T"]
 # A crash point that skips every call only notes the operations of an activity, in order.
 look:
   - "$round-start; wait: 0.3T; $before-activity; crash-at: { target: $node, point: any, during: $its-stage, how: hold, skip: 1000000, limit: none };
     $the-activity; $until-it-ends; wait: 2T; heal: crash-at; $round-end"
 start-calls: [""]
+start-crash-at: [""]
+start-many-writes: ["fill: { writes: 300 }"]
 start-election: ["partition: { shape: isolate-leader }"]
 start-catch-up: ["heal: partition"]
 start-install: ["heal: partition"]
@@ -164,9 +180,9 @@ start-peer-loss: ["kill: { target: rest, limit: none }"]
 start-reset: ["connections: { target: $node, how: reset, for: 0.3T }"]
 start-transfer: ["transfer-leader: { target: neighbour }"]
 short-absence: ["$cut-off-neighbour; wait: 0.3..0.8T; after: write"]
-absence-beyond-log: ["$cut-off-neighbour; $fill"]
+absence-beyond-log: ["$cut-off-neighbour; $quick-fill"]
 
-# Patterns. The other episodes draw faults freely, or force an order of events that no round has.
+# Topics. These patterns draw faults freely, or force an order of events that no round has.
 pattern:
   # Any fault at any moment.
   - "wait: leader; $leader-failure; $fault-at-moment; $fault-at-moment"
@@ -184,11 +200,7 @@ pattern:
   - "$wait-for-leader; $isolate; kill: { target: others, limit: none, for: 0.01T }; wait: restart; campaign: { target: actor }"
   # The leader is cut off while it hands over.
   - "$wait-for-leader; $delay-incoming; transfer-leader: { target: neighbour }; <|wait: transfer; $drop-incoming>"
-  # A disk fails or lags, and then the power fails.
-  - "wait: <leader|ack|write>; $bad-disk; wait: healed; $short-delay; $power-failure-many"
-  - "wait: write; disk-error: { target: all, errors: 1, limit: none, for: 0.3..0.6T }; wait: healed; $power-failure-all"
   - "wait: <write|commit|snapshot>; $crash-many; <$fault-at-moment|>"
-  - "wait: write; $torn-writes"
   # Old messages arrive under a new leader.
   - "wait: leader; $late-messages; wait: 0.1..0.5T; $leader-failure; <$fault-at-moment|>"
   - "$bad-entries; wait: leader; $leader-failure; wait: <elected|healed>; <$fault|>"
@@ -199,8 +211,6 @@ pattern:
   # Snapshots are late or come twice, and nodes crash in them.
   - "$bad-snapshots; wait: <leader|ack>; $fall-behind; wait: 0.5..1T; take-snapshot: { target: others }; wait: <install|healed>; <$fault|$leader-failure>"
   - "$replayed-snapshots; wait: ack; $fall-behind; wait: 0.5..1T; take-snapshot: { target: others }; wait: install"
-  - "$wait-for-leader; $repair-by-snapshot"
-  - "$slow-disks; wait: <leader|ack>; take-snapshot: { target: all }; wait: <0.02..0.15T|snapshot>; <$crash|$crash-many>"
   - "wait: <leader|ack>; $crash-in-snapshot; wait: 0.1T; <$fault-elsewhere|>"
   - "wait: <leader|ack>; $crash-at; <$fault-elsewhere|>"
   # The members change while the leaders do.
@@ -211,11 +221,11 @@ pattern:
 
 # Short terms. The successors of the leader miss writes, and then elect a new leader with the predecessors. That leader is gone while
 # they catch up, so the next majority has only them and the first leader.
-short-term-by-partitions:
+short-terms-by-partitions:
   - "$wait-for-leader; partition: { shape: split, target: successors }; $missed-writes; $latency; <||$slow-successors>;
     heal: partition; partition: { shape: split, target: actor }; <$until-first-ack|$until-first-ack|$early-in-term>;
     heal: partition; partition: { shape: split, target: predecessors }; $third-term; heal: partition; wait: 0.5..1T"
-short-term-by-crashes:
+short-terms-by-crashes:
   - "$wait-for-leader; $slow-successors; kill: { target: successors, limit: none }; $missed-writes;
     heal: kill; kill: { target: actor, limit: none }; $early-in-term; $kill-or-power-failure target: successors, limit: none, for: 0.05T };
     heal: kill; kill: { target: predecessors, limit: none }; $third-term; heal: kill; after: restart"
@@ -228,15 +238,6 @@ third-term: ["heal: [network, disk-slow]; after: elected; after: write; wait: 0.
 
 separate-halves: ["network: { target: successors, peer: predecessors, loss: 100%, for: 5T }"]
 kill-and-restart: ["kill: { target: actor, limit: none, for: 0.01T }"]
-# For leases: the leader is stuck until its own deadlines have passed, while clients renew at its successor.
-stuck-leader:
-  - "wait: write; wait: 0.5..1T; wait: leader; $hang-beyond-ttl"
-hang-beyond-ttl:
-  - "disk-slow: { target: actor, hold: syncs, for: $beyond-ttl }"
-  - "disk-slow: { target: actor, hold: syncs, for: $beyond-ttl }"
-  - "<pause: {|partition: { shape: isolate,> target: actor, for: $beyond-ttl }"
-# An episode has a time that fits its TTL in the place of this one.
-beyond-ttl: [3..5T]
 
 # What an episode adds to its first pattern, and what it has if no pattern fits the store.
 second-pattern: ["wait: 0.5..2T; $pattern"]
@@ -253,7 +254,7 @@ new-nodes-crash: ["connections: { target: NODE, how: reset, for: 2T }; kill: { t
 # Each node that begins with the old version gets this step. NODE stands for its name.
 upgrade: ["upgrade: { target: NODE, back: false, for: 0.01T }; wait: 0.3..1T"]
 
-# Planned restarts. An episode has a `cluster-stop` and an `operation`. A node that ignores SIGTERM is killed, as by a service manager.
+# Planned restarts. A node that ignores SIGTERM is killed, as by a service manager.
 cluster-stop:
   # The followers learn late what is committed. The leader comes back last, so they must have kept all that they acknowledged.
   - "$wait-for-leader; network: { target: actor, direction: outgoing, delay: 0.2..0.3T, for: 1.5T }; wait: 0.4..0.6T; wait: write; wait: leader;
@@ -261,19 +262,8 @@ cluster-stop:
 # The nodes come back in any order. A store that does not report its leader has this in the place of `cluster-stop`.
 unordered-stop:
   - "$replication-lag; $sigterm target: actor, for: 0.01..2T }; $sigterm target: neighbour, for: 0.01..2T }; $sigterm target: rest, for: 0.01..2T }; wait: 2.5..3T"
-operation:
-  - $unordered-stop
-  - "wait: write; $stop-signal target: all, for: 0.01..0.3T }; wait: restart; wait: 1..2T"
-  - "wait: write; rolling-restart: { then: kill, grace: 2T, out: 0.01..0.2T, between: 0.2..1.2T }; wait: restart; wait: 3T"
-  - "wait: write; rolling-restart: { then: kill, $short-grace, out: 0.01T, between: 0.1..0.6T }; wait: restart; wait: 2T"
-  - "wait: <leader|write>; $stop-signal target: <actor|pair|others>, for: 0.1..1.5T }; wait: healed; wait: 0.5..1T"
-  - "wait: <snapshot|install|elected|restart>; $stop; wait: healed; wait: 0.5T"
-  - $replacement
-  - $replacement
 # A member leaves for good. The restarts that follow must not bring it back. No fault is active until a later write is committed.
 lasting-removal: ["$wait-for-leader; remove-member: { target: neighbour, back: false }; wait: 2T; wait: write; <take-snapshot: { target: all }|>; wait: 1T"]
-# A member is replaced, and then the leader is stopped, so that the new one matters.
-replacement: ["$wait-for-leader; $member-change; wait: <healed|config>; $wait-for-leader; $sigterm target: actor, for: 1..2T }; wait: healed"]
 replication-lag: ["wait: write; network: { target: all, delay: 0.02..0.08T, for: 1T }; wait: 0.3..0.5T; wait: write"]
 stop: ["$stop-signal target: actor, for: 0.01..2T }"]
 sigterm: ["stop: { limit: none, then: kill, grace: 2T,"]
@@ -313,46 +303,25 @@ leak-cycle:
   - "wait: write; $sigterm target: n2, for: 0.3T }; wait: restart; wait: 1T"
   - "$wait-for-leader; <transfer-leader: { target: neighbour }|take-snapshot: { target: all }>; wait: 1T"
 
-# Calls that serve a fault. A store without an audit has nothing for the first three names.
-# An episode has the writes in the place of `fill` after which a node needs a snapshot, and then `snapshot-of-the-others` if the store has that action.
+# Calls that serve a fault. A store without an audit has nothing for the first two names. An episode has the writes in the place of `fill`
+# after which a node needs a snapshot, and then `snapshot-of-peers` if the store has that action. If far fewer writes and `restart-of-peers`
+# do the same, it has those in the place of `quick-fill`.
 fill: ["fill: { writes: 200 }"]
+quick-fill: [$fill]
 burst: ["burst: { writes: <20|50|100|100> }"]
-last-write: ["pause-writes: { for: 2..3T, last: <delete|delete|any> }"]
-snapshot-of-the-others: ["take-snapshot: { target: actor+rest }; wait: 0.2T"]
+snapshot-of-peers: ["take-snapshot: { target: $peers }; wait: 0.2T"]
+restart-of-peers: ["kill: { target: $peers, limit: none, for: 0.01T }; after: restart; after: write"]
+peers: [actor+rest]
 # A store that does not report an installed snapshot has a time in its place.
 until-installed: ["after: install"]
 measured-absence: ["$wait-for-leader; partition: { shape: isolate, target: neighbour }; $fill; heal: partition; after: install"]
-long-absence:
-  - "$round-start; wait: 0.3..1T; <$cut-off-neighbour|$cut-off-neighbour|$take-down-node>; $fill; heal: [partition, kill]; $until-installed;
-    wait: 1..2T; <|$checking-restart>; $ending"
 cut-off-neighbour: ["partition: { shape: isolate, target: neighbour }"]
-# The node that is cut off changes no files, so its next operations are those of the snapshot, and of its recovery from each crash.
-# Each point is hit once, and a recovery alone may have dozens of them.
-crashes-in-install:
-  - "$wait-for-leader; $cut-off-neighbour; $fill; crash-at: { target: neighbour, point: any, $crash-method, strikes: 100, for: 14T };
-    heal: partition; wait: 14T"
-crash-method: ["how: $crash-effect, side: <before|after>, down: 0.02..0.1T"]
-crash-effect: [kill, power-failure]
 # A snapshot meets a long tail of uncommitted entries: at the old leader itself, or at the new one, which then has to send it.
 long-tail:
   - "$wait-for-leader; wait: 0.2..1T; $cut-off-leader; $burst; after: elected; after: write; wait: 0.1..1T; $snapshot-beside-tail; $heal-links;
     wait: 2..3T; <|$ending>"
 snapshot-beside-tail: ["take-snapshot: { target: <actor|others|all> }; wait: 0.2T", $fill]
-# While the writes pause, the file operations are those of the action. The first wait lets the store finish the last write.
-# What an interrupted action has left may do harm only in a later action, and show only after a restart.
-crash-in-action:
-  - "$wait-for-leader; wait: 0.3..1T; $last-write; wait: 0.3T;
-    crash-at: { target: actor, $point-in-action, $crash-method, for: 1.5T }; $store-action; wait: 1.5T; after: write;
-    wait: 1T; $every-action; $any-crash target: actor, limit: none, for: 0.01T }; after: restart"
-# An action that rewrites a file ends with a rename, after any number of other operations.
-point-in-action: ["point: any, skip: <0|1|2|3|4|6|8|12>", "point: rename"]
-# An episode has each action of its store file here.
-every-action: [""]
 
-# A cluster of one node. No other node has its writes, so a slow disk shows each answer that comes before its sync.
-single-node:
-  - "wait: write; wait: 0.2..0.6T; <$slow-sync|$slow-sync|>; <power-failure: {|$any-crash> target: all, limit: none, for: 0.01..0.2T }; after: restart"
-slow-sync: ["disk-slow: { target: all, sync: 0.1..0.4T, for: 1.5T }; wait: 0.3..1T"]
 
 # What follows the measurement of the failover time in the first clusters. It also shows the crash points of a snapshot and a recovery.
 first-snapshot: ["wait: write; take-snapshot: { target: all }; wait: 200ms"]
@@ -377,12 +346,12 @@ restart: ["wait: <write|leader>; kill: { target: actor, limit: none, for: <0.01|
 restart-all: ["wait: write; kill: { target: all, limit: none, for: 0.01T }; wait: restart; wait: 1T"]
 
 # A fault that lasts for the whole episode.
-background: [$latency, $latency, $slow-disks, $bad-entries, $bad-votes, $bad-snapshots]
+background: [$latency, $latency, $bad-entries, $bad-votes, $bad-snapshots]
 wait-for-leader: ["wait: write; wait: leader"]
 fault-at-moment: ["wait: $moment; $short-delay; $fault"]
 moment: [leader, campaign, vote, elected, elected, deposed, append, ack, commit, snapshot, restart, healed, write, 0.2..1.5T]
 short-delay: ["", "", "wait: 0.01..0.1T", "wait: 0.05..0.5T"]
-fault: [$any-partition, $any-partition, $crash, $crash, $quick-restart, $pause, $crash-many, $fault-elsewhere, $stop, $bad-disk, $clock, $admin-command, $member-change, $bad-link, $crash-at]
+fault: [$any-partition, $any-partition, $crash, $crash, $quick-restart, $pause, $crash-many, $fault-elsewhere, $stop, $clock, $admin-command, $member-change, $bad-link, $crash-at]
 leader-failure: [$any-partition, $any-partition, $isolate, $crash, $pause]
 fall-behind: [$isolate, $crash, "hold-traffic: { target: actor, direction: incoming, for: 1..1.5T }"]
 permanent:
@@ -415,10 +384,8 @@ pause: ["pause: { target: actor, limit: none, for: 1..2.5T }"]
 kill-or-power-failure: ["kill: {", "power-failure: { unsynced: <lost|lost|some>,"]
 crash: ["$kill-or-power-failure target: actor, limit: none, for: 0.3..2T }"]
 quick-restart: ["$kill-or-power-failure target: actor, limit: none, for: 0.01T }"]
-power-failure-all: ["power-failure: { target: all, limit: none, for: 0.01..0.3T }"]
-power-failure-many: [$power-failure-all, $power-failure-all, "power-failure: { target: pair, limit: none, for: 0.01..0.5T }"]
 crash-many:
-  - $power-failure-many
+  - "power-failure: { target: <all|all|pair>, limit: none, for: 0.01..0.5T }"
   - "$kill-or-power-failure target: <all|others|majority>, limit: none, for: 0.01..0.5T }"
 crash-at:
   - "crash-at: { target: actor, point: <hard_state_mid_write|wal_mid_record|before_fsync|after_local_append>, for: 1..2T }"
@@ -426,10 +393,6 @@ crash-at:
 crash-in-snapshot:
   - "crash-at: { target: actor, point: <snapshot_write|snapshot_fsync|snapshot_rename|snapshot_compact|install_chunk_n>, for: 1..2T }"
 
-slow-disks: ["disk-slow: { target: all, sync: 0.02..0.08T }"]
-bad-disk:
-  - "disk-error: { target: <actor|pair|all>, on: <sync|sync|write>, errors: <1|1|0>, limit: none, for: 0.2..1T }"
-  - "disk-full: { target: <actor|pair|all>, as: <full|read-only>, limit: none, for: 0.3..1T }"
 # Leases allow for a drift of 10 % or so. The time of day may do anything.
 clock:
   - "clock: { target: actor, clocks: wall, change: back, by: 5..20T, for: 2..4T }"

@@ -1,5 +1,7 @@
 //! Fits an episode to the workload `lease`: its TTL, the timeout of its calls, and a calm end in which leases must expire.
 
+use std::ops::Range;
+
 use checker::history::lease::{self, SECOND_NS};
 use checker::params::Param;
 use suite::{FaultPlan, FaultStep, Suite};
@@ -7,6 +9,7 @@ use suite::{FaultPlan, FaultStep, Suite};
 use super::fault_patterns::round;
 use super::options::LeaseOptions;
 
+pub(super) const LEASE: &str = "lease";
 /// The faults after which `lease-expiry` judges nothing.
 pub(super) const EXCUSING_FAULT: &str = "clock";
 
@@ -20,7 +23,7 @@ pub(super) struct LeaseTimes {
 }
 
 pub(super) fn has_leases(suite: &Suite) -> bool {
-    suite.workload.kind == "lease"
+    suite.workload.kinds().any(|kind| kind == LEASE)
 }
 
 impl LeaseTimes {
@@ -37,16 +40,18 @@ impl LeaseTimes {
             .max(round(options.ttl_failovers_min * failover_ns as f64))
             .max(least_timeout_ns.saturating_mul(options.timeouts_per_ttl))
             .next_multiple_of(SECOND_NS);
-        suite.workload.settings.0.insert("ttl".to_owned(), Param::Duration(ttl_ns));
+        let further = suite.workload.also.iter_mut().find(|(kind, _)| kind == LEASE);
+        let settings = further.map_or(&mut suite.workload.settings, |(_, settings)| settings);
+        settings.0.insert("ttl".to_owned(), Param::Duration(ttl_ns));
         let timeout_ns = round((ttl_ns / options.timeouts_per_ttl) as f64);
         suite.workload.op_timeout_ns = suite.workload.op_timeout_ns.min(timeout_ns);
         Self { ttl_ns, life_ns: lease::longest_life_ns(ttl_ns, limits.lease_expiry_delay_ns()), failover_ns }
     }
 
-    /// The alternative for `$beyond-ttl`.
-    pub(super) fn beyond_ttl(self) -> String {
+    /// How many failover times a node must hang until its own deadlines have passed, while clients renew at its successor.
+    pub(super) fn beyond_ttl(self) -> Range<f64> {
         let ttl_failovers = self.ttl_ns as f64 / self.failover_ns as f64;
-        format!("{:.1}..{:.1}T", ttl_failovers + 1.0, 2.0 * ttl_failovers + 2.0)
+        ttl_failovers + 1.0..2.0 * ttl_failovers + 1.0
     }
 
     /// Lets the steps run once and in full, and then waits until a lease that never expires would be overdue.
@@ -68,14 +73,15 @@ mod tests {
     use super::*;
     use crate::episode::{self, Guide};
     use crate::options::SearchOptions;
+    use crate::situations::{Pair, Situation};
     use crate::subject::Subject;
-    use crate::topic::EpisodeTopic;
 
     fn lease_episodes(store: &str) -> Vec<episode::Episode> {
         let subject = Subject::from_store(store, &[], &suite::vocabulary()).unwrap();
         let subject = Subject { failover_ns: 1_000_000_000, ..subject };
         let draw = |seed| {
-            let guide = Guide { topic: (seed < 6).then_some(EpisodeTopic::StuckLeader), ..Guide::default() };
+            let rounds = vec![Pair { situation: Situation::Other, fault: "pause".to_owned() }];
+            let guide = Guide { rounds, has_all_workloads: true, ..Guide::default() };
             episode::draw(&subject, seed, &guide, &SearchOptions::TUNED).unwrap()
         };
         (0..testkit::quick_or_full(10, 30))
@@ -85,21 +91,20 @@ mod tests {
     }
 
     #[test]
-    fn only_a_store_with_leases_gets_them_and_its_disk_hangs_for_longer_than_a_ttl() {
+    fn only_a_store_with_leases_gets_them_and_its_node_hangs_for_longer_than_a_ttl() {
         assert!(lease_episodes("nats").is_empty());
         let episodes = lease_episodes("etcd-gateway");
         let ttl_ns = 3 * SECOND_NS;
-        let hangs = |suite: &Suite| {
-            suite.faults.iter().flat_map(FaultPlan::uses).any(|used| {
-                used.settings.0.get("hold") == Some(&Param::Text("syncs".to_owned()))
-                    && nemesis::settings::for_range(&used.settings).is_ok_and(|(least, _)| least > ttl_ns)
-            })
-        };
-        assert!(episodes.iter().any(|drawn| hangs(&drawn.suite)));
+        let is_hang = |pair: &[FaultStep]| matches!(pair, [FaultStep::Fault(used), FaultStep::Delay(ns)] if used.fault == "pause" && *ns > ttl_ns);
+        let mut plans = episodes.iter().flat_map(|drawn| &drawn.suite.faults);
+        assert!(plans.any(|plan| plan.steps.windows(2).any(is_hang)));
         for drawn in &episodes {
-            assert_eq!(drawn.suite.workload.settings.0["ttl"], Param::Duration(ttl_ns));
+            assert!(
+                drawn.text.contains("lease: { ttl: 3s }") && !drawn.text.contains("- clock"),
+                "{}",
+                drawn.text
+            );
             assert!(drawn.suite.workload.op_timeout_ns <= ttl_ns / 3);
-            assert!(!drawn.text.contains("- clock"), "{}", drawn.text);
         }
     }
 }

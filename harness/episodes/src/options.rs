@@ -77,22 +77,36 @@ pub struct OverlapOptions {
     pub per_episode: usize,
     /// The longest time for one window, apart from its filler writes.
     pub window_failovers_max: f64,
-    /// How long a call is held, and how long the node is left alone after that.
+    /// The share of second events that come only when work has piled up behind the held call, and the time for that.
+    pub delayed_share: f64,
+    pub delay_failovers: Range<f64>,
+    /// How long a call is held from the second event on, and how long the node is left alone after that.
     pub hold_failovers: Range<f64>,
     pub after_hold_failovers: f64,
-    /// How a hold ends, each with its weight. After [`CrashEffect::Hold`], the call goes on.
-    pub endings: [(CrashEffect, f64); 4],
+    /// The longest time for the crashes at all operations of an activity.
+    pub crashes_failovers_max: f64,
+    /// The share of holds that outlast the TTL, in an episode with leases.
+    pub beyond_ttl_share: f64,
+    /// How a hold ends, with the weight without a second event and the weight with one. After [`CrashEffect::Hold`], the call goes on.
+    /// A failure mostly ends the activity, so that it would never meet the second event.
+    pub endings: [(CrashEffect, f64, f64); 4],
     /// The most files of ordinary calls that get a row.
     pub files_max: usize,
-    /// The share of windows that hold an operation which ordinary calls do not make, if their activity has one.
-    pub own_point_share: f64,
-    /// The weight of a row whose activity makes only the operations of ordinary calls. That of the calls is 1.
-    pub shared_row_weight: f64,
+    /// The weight of an operation that ordinary calls make too. That of the others is 1.
+    pub shared_point_weight: f64,
+    /// The weight of the rows of ordinary calls, which are what a node does most. Any other row weighs the root of the number of its own operations.
+    pub calls_row_weight: f64,
+    /// The factor for the rows of a cluster of one node, in which few events can meet.
+    pub single_node_factor: f64,
+    /// The weight of the column without a second event, and of that of the crashes.
+    pub failure_column_weight: f64,
+    /// The share of windows after which the node runs every action, unless the held activity is an action.
+    pub every_action_share: f64,
     /// After n tries, the weight of a cell is divided by (1 + n) to this power.
     pub cell_decay: i32,
     /// The number of filler writes that the choice of cells counts as the cost of one window.
     pub fill_writes_per_window: f64,
-    /// The lowest rate of calls, in a second and in a failover time. The steps of a window wait for writes.
+    /// The lowest rate of calls, in a second and in a failover time. Half of them are those of the audit. The steps of a window wait for writes.
     pub rate_min: f64,
     pub calls_per_failover_min: f64,
 }
@@ -101,33 +115,39 @@ impl OverlapOptions {
     const TUNED: Self = Self {
         per_episode: 4,
         window_failovers_max: 16.0,
-        hold_failovers: 1.5..3.0,
+        delayed_share: 0.7,
+        delay_failovers: 0.3..1.0,
+        hold_failovers: 1.3..2.3,
         after_hold_failovers: 0.3,
+        crashes_failovers_max: 12.0,
+        beyond_ttl_share: 0.25,
         endings: [
-            (CrashEffect::Hold, 4.0),
-            (CrashEffect::Error, 2.0),
-            (CrashEffect::Kill, 1.0),
-            (CrashEffect::PowerFailure, 1.0),
+            (CrashEffect::Hold, 1.0, 12.0),
+            (CrashEffect::Error, 4.0, 2.0),
+            (CrashEffect::Kill, 2.0, 1.0),
+            (CrashEffect::PowerFailure, 2.0, 1.0),
         ],
         files_max: 4,
-        own_point_share: 0.8,
-        shared_row_weight: 0.3,
-        cell_decay: 4,
+        shared_point_weight: 0.25,
+        calls_row_weight: 4.0,
+        single_node_factor: 0.4,
+        failure_column_weight: 3.0,
+        every_action_share: 0.25,
+        cell_decay: 3,
         fill_writes_per_window: 3200.0,
-        rate_min: 2.0,
-        calls_per_failover_min: 3.0,
+        rate_min: 4.0,
+        calls_per_failover_min: 6.0,
     };
 }
 
-/// The episodes about planned restarts, new addresses, the faults of `--with`, a stuck leader, and leaks.
+/// The episodes of the [topics](crate::topic).
 #[derive(Clone, Debug)]
 pub struct TopicOptions {
     /// The longest time for the steps of the topics that have one turn, apart from their filler writes.
     pub single_turn_failovers_max: f64,
     /// How many new leaders an episode of short terms deposes.
     pub short_terms: u32,
-    /// The longest time for all turns of planned restarts, and the share of their writes that nobody overwrites.
-    pub restarts_failovers: f64,
+    /// The share of the writes that nobody overwrites, where a crash puts only the newest ones at risk.
     pub write_once_share: f64,
     /// The keys of an episode with two versions. An update that a version applies wrongly shows only if it is the last one of its key.
     pub mixed_version_keys: u64,
@@ -138,15 +158,12 @@ pub struct TopicOptions {
     pub cycle_failovers: f64,
     pub cycle_failovers_max: f64,
     pub cycle_calls_per_failover: f64,
-    /// All cycles must fit into this many seconds of wall-clock time.
-    pub leak_seconds_max: f64,
 }
 
 impl TopicOptions {
     const USUAL: Self = Self {
         single_turn_failovers_max: 26.0,
         short_terms: 3,
-        restarts_failovers: 24.0,
         write_once_share: 0.7,
         mixed_version_keys: 16,
         few_cycles: 11,
@@ -154,7 +171,6 @@ impl TopicOptions {
         cycle_failovers: 2.0,
         cycle_failovers_max: 4.0,
         cycle_calls_per_failover: 20.0,
-        leak_seconds_max: 120.0,
     };
 }
 

@@ -9,23 +9,16 @@ pub enum Strategy {
     Retests,
     /// Confirming, reducing and rating new findings, and the later runs of kept suites.
     Findings,
-    /// The faults that `--with` adds, and the upgrade from an old version.
+    /// The faults of `--with` or of a hunted suite, and the upgrade from an old version.
     Requested,
     /// Transactions that conflict, without any fault. Most anomalies of isolation need none.
     Transactions,
+    /// Faults in the situations of a node, and the other topics about the network and the elections.
     Rounds,
-    /// Faults at file operations: alone, or while such an operation is held and a second event happens.
-    Overlaps,
-    /// Fault patterns. A hunt of a suite has all its episodes here.
-    Patterns,
-    /// Clusters with thousands of keys, or with the files of an earlier episode.
-    GrownClusters,
-    /// A node that needs a snapshot, after a long absence or with a long tail of uncommitted entries.
-    Snapshots,
-    /// A new leader that is deposed before its followers have caught up.
-    NewLeaders,
-    /// Planned restarts, crashes in actions, a cluster of one node, a member that leaves for good, leases at a stuck leader, and new addresses.
-    Operations,
+    /// The two parts of the search `overlaps`: a file operation is held while a second event happens, or only a fault strikes at it.
+    /// Their episodes differ much in length, so each has a share of its own.
+    Windows,
+    SinglePoints,
     Leaks,
 }
 
@@ -39,12 +32,7 @@ impl Strategy {
             Self::Requested => "requested-faults",
             Self::Transactions => "transactions",
             Self::Rounds => "rounds",
-            Self::Overlaps => "overlaps",
-            Self::Patterns => "patterns",
-            Self::GrownClusters => "grown-clusters",
-            Self::Snapshots => "snapshots",
-            Self::NewLeaders => "new-leaders",
-            Self::Operations => "operations",
+            Self::Windows | Self::SinglePoints => "overlaps",
             Self::Leaks => "leaks",
         }
     }

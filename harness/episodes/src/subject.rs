@@ -89,6 +89,8 @@ pub struct Subject {
     pub takes_snapshots: bool,
     /// How many writes a node must miss until it needs a snapshot. `None` unless the calibration has seen that.
     pub snapshot_writes: Option<u64>,
+    /// The same if its peers restart after those writes. A store that keeps thousands of old entries only in memory then needs far fewer.
+    pub snapshot_writes_with_restart: Option<u64>,
     /// The time from the failure of a leader to the next leader, by the clocks of the nodes. It is the unit of time for all faults.
     /// It is 0 until the calibration, and an assumed value if no failover can be seen.
     pub failover_ns: u64,
@@ -186,6 +188,7 @@ impl Subject {
             allows_single_node: false,
             takes_snapshots: false,
             snapshot_writes: None,
+            snapshot_writes_with_restart: None,
             text: text.to_owned(),
             faults: if has_mix { FaultSource::Mix } else { FaultSource::AsWritten },
             bases: vec![suite],
@@ -220,7 +223,7 @@ impl Subject {
         &self.bases[0]
     }
 
-    /// The workload of a suite with its calls: "register (read, write)".
+    /// The first workload of a suite with its calls: "register (read, write)".
     pub fn workload_of(&self, suite: &Suite) -> String {
         let entry = self.store.vocabulary.workload(&suite.workload.kind);
         let calls = entry.map(|entry| (entry.functions)(&suite.workload.settings)).unwrap_or_default();

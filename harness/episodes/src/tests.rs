@@ -11,9 +11,7 @@ use super::episode::{Episode, Guide};
 use super::options::SearchOptions;
 use super::situations::choice::Offer;
 use super::situations::{Pair, READ_ERROR, Situation};
-use super::strategy::Strategy;
 use super::subject::{FaultSource, Subject};
-use super::topic::EpisodeTopic;
 use super::{episode, fault_patterns, profile};
 
 fn subject(store: &str, sets: &[&str]) -> Subject {
@@ -43,9 +41,9 @@ fn the_bundled_node_takes_every_step_of_the_grammar() {
     for _ in 0..testkit::rounds(1000) {
         let steps = fault_patterns::expand(
             "$background; $second-pattern; $fault-at-moment; $first-start-activity; $recovery-activity; $restart-all; $idle; $final-wait; \
-             $fault-after-write; $cluster-stop; $operation; $leak-cycle; $before-damage; $after-damage; $measured-absence; \
-             $short-term-by-partitions; $short-term-by-crashes; $bad-link; $permanent",
-            &[],
+             $fault-after-write; $inject-stop; $inject-rolling-restart; $inject-disk-error; $inject-disk-full; $leak-cycle; $before-damage; $after-damage; $measured-absence; \
+             $short-terms-by-partitions; $short-terms-by-crashes; $bad-link; $permanent",
+            &[("node", vec!["actor".to_owned()])],
             subject.failover_ns,
             &mut random,
         );
@@ -208,8 +206,7 @@ fn of_store_file(keys: &str) -> Subject {
 #[test]
 fn other_sizes_and_strict_directories_are_drawn_only_if_the_store_file_allows_them() {
     let drawn = |subject: &Subject| {
-        let has_single_node =
-            EpisodeTopic::topics(Strategy::Operations, subject).contains(&EpisodeTopic::SingleNode);
+        let has_single_node = Offer::new(subject).overlaps.roles.contains(&crate::overlaps::Role::Only);
         let episodes = Vec::from_iter((0..100).map(|seed| drawn_without(subject, seed, &[])));
         let sizes = BTreeSet::from_iter(episodes.iter().map(|episode| episode.suite.system.nodes));
         let is_strict = episodes.iter().any(|episode| episode.text.contains("directories: strict"));
@@ -218,7 +215,8 @@ fn other_sizes_and_strict_directories_are_drawn_only_if_the_store_file_allows_th
     assert_eq!(drawn(&of_store_file("")), (false, vec![3], false));
     let mut varied = of_store_file("hunt: { nodes: [1, 5], directories: strict }");
     assert_eq!(drawn(&varied), (true, vec![3, 5], true));
-    let guide = Guide { topic: Some(EpisodeTopic::SingleNode), has_single_node: true, ..Guide::default() };
+    let rounds = vec![Pair { situation: Situation::Restarted, fault: "power-failure".to_owned() }];
+    let guide = Guide { rounds, has_single_node: true, ..Guide::default() };
     let single = episode::draw(&varied, 1, &guide, &SearchOptions::TUNED).unwrap().unwrap();
     assert!(single.suite.system.nodes == 1 && single.text.contains("after: restart"), "{}", single.text);
     varied.fix_nodes(3);

@@ -1,204 +1,239 @@
-//! The topics of the episodes that are about the life of a cluster in production instead of rounds: planned restarts, a member that leaves,
-//! snapshots, short terms, a single node, new addresses, damaged files, stalled threads, leases under a stuck leader, two versions,
-//! and the repeated faults that show leaks. `episode/topic.rs` draws their steps.
+//! The topics of episodes: one row for each kind of episode that is not drawn from the table of overlaps.
 //!
+//! A row says which strategy has the topic, how often a store gets it, and what draws its steps. `episode/topic.rs` has those functions.
 //! Invariant: the topics of a strategy take turns and are not drawn, so a short hunt misses none of them by chance.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use stores::facts::{Addressing, Keeps};
-use util::exit::Failure;
+use suite::FaultPlan;
 
+use super::episode::{Draft, Guide};
 use super::grown::is_audited;
-use super::leases::has_leases;
-use super::optional_fault::OptionalFault;
-use super::options::TopicOptions;
+use super::optional_fault::OptionalFault::{self, BitRot, LostFiles, NewAddress, StallThread};
+use super::options::{SearchOptions, TopicOptions};
 use super::strategy::Strategy;
-use super::subject::{FaultSource, Subject, can_spare_a_node};
+use super::subject::{Subject, can_spare_a_node, is_of_transactions};
 
-impl OptionalFault {
-    /// Why a hunt of `subject` cannot draw this fault, or `None` if it can.
-    fn obstacle(self, subject: &Subject) -> Option<&'static str> {
-        let facts = subject.suite().system.facts();
-        let has_minority = |nodes: &u16| can_spare_a_node(&facts, *nodes);
-        if subject.faults != FaultSource::Patterns {
-            Some("a suite brings its own faults. Hunt a store instead")
-        } else if self == Self::StallThread {
-            None
-        } else if facts.keeps == Keeps::Nothing {
-            Some("the store file says `keeps: nothing`, so no node is restarted")
-        } else if self == Self::NewAddress {
-            (facts.addressing == Addressing::Fixed).then_some(
-                "give the members by host name, as in `members: \"{name}:7000\"`, and use no image",
-            )
-        } else {
-            (!subject.sizes.iter().any(has_minority)).then_some(
-                "only a minority is damaged, which needs at least 3 nodes in each role, and no shards",
-            )
-        }
+/// One in this many episodes of transactions without faults has the workload `bank`, if the store can take it.
+const BANK_EVERY: usize = 5;
+
+pub struct EpisodeTopic {
+    pub id: &'static str,
+    strategy: Strategy,
+    /// Its turns, relative to the other topics of its strategy. A store that cannot take it has none.
+    turns: fn(&Subject) -> u32,
+    /// The kind of workload that its episode with this number must have.
+    pub workload: fn(&Subject, usize) -> Option<&str>,
+    /// Whether its episodes may have large values, many workloads, or a grown cluster.
+    pub takes_any_load: bool,
+    /// Draws the plan. `None` if the store cannot take it, and the suite is then as it was.
+    pub(crate) plan: fn(&mut Draft<'_>, &Guide, &SearchOptions) -> Option<FaultPlan>,
+}
+
+const USUAL: EpisodeTopic = EpisodeTopic {
+    id: "",
+    strategy: Strategy::Rounds,
+    turns: |_| 0,
+    workload: |_, _| None,
+    takes_any_load: true,
+    plan: |_, _, _| None,
+};
+
+/// Rounds, for the pairs of a situation and a fault that the guide has.
+pub static SITUATIONS: EpisodeTopic = EpisodeTopic {
+    id: "situations",
+    turns: |_| 11,
+    // The first kind of workload is the usual one, and needs no introduction.
+    workload: |subject, number| subject.workload_kinds().into_iter().nth(number).filter(|_| number > 0),
+    ..USUAL
+};
+
+/// The free patterns of faults at moments. Only they use the failpoints of the bundled node, and its faults on single messages.
+pub static PATTERNS: EpisodeTopic =
+    EpisodeTopic { id: "patterns", turns: |subject| if subject.has_failpoints() { 16 } else { 6 }, ..USUAL };
+
+/// A majority is upgraded and leads, and then a node with the old version takes over.
+pub(crate) static MIXED_VERSIONS: EpisodeTopic = EpisodeTopic {
+    id: "mixed-versions",
+    strategy: Strategy::Requested,
+    turns: |subject| {
+        let is_left_out = subject.without.iter().any(|name| name == "upgrade");
+        u32::from(subject.old_version().is_some() && keeps_data(subject) && !is_left_out)
+    },
+    // A store has separate code to log and to restore each kind of data, so the workloads take turns.
+    workload: |subject, number| subject.workload_kinds().into_iter().cycle().nth(number),
+    plan: |draft, _, options| draft.of_mixed_versions(&options.topics),
+    ..USUAL
+};
+
+/// Elections in a row, and cycles of any one fault. The memory for large values would hide a leak.
+static LEAKS: [EpisodeTopic; 2] = [
+    EpisodeTopic {
+        id: "elections",
+        plan: |draft, guide, options| draft.of_cycles("$election-cycle", guide.cycles, &options.topics),
+        ..OF_LEAKS
+    },
+    EpisodeTopic {
+        id: "cycles",
+        plan: |draft, guide, options| draft.of_cycles("$leak-cycle", guide.cycles, &options.topics),
+        ..OF_LEAKS
+    },
+];
+const OF_LEAKS: EpisodeTopic = EpisodeTopic { strategy: Strategy::Leaks, takes_any_load: false, ..USUAL };
+
+static OTHERS: [EpisodeTopic; 10] = [
+    // A follower that lags elects a new leader, which is gone before that follower has caught up.
+    EpisodeTopic {
+        id: "short-terms-by-partitions",
+        turns: |subject| 2 * u32::from(can_elect(subject)),
+        plan: |draft, _, options| draft.of_short_terms("$short-terms-by-partitions", &options.topics),
+        ..USUAL
+    },
+    EpisodeTopic {
+        id: "short-terms-by-crashes",
+        turns: |subject| 2 * u32::from(can_elect(subject) && keeps_data(subject)),
+        plan: |draft, _, options| draft.of_short_terms("$short-terms-by-crashes", &options.topics),
+        ..USUAL
+    },
+    // A leader that is cut off takes a burst of writes, and a snapshot follows.
+    EpisodeTopic {
+        id: "long-tail",
+        turns: |subject| 2 * u32::from(can_elect(subject) && is_audited(subject)),
+        plan: |draft, _, options| draft.of_long_tail(&options.topics),
+        ..USUAL
+    },
+    // A member leaves for good, and the others restart. No round could follow that.
+    EpisodeTopic {
+        id: "lasting-removal",
+        turns: |subject| u32::from(can_remove_a_member_for_good(subject)),
+        plan: |draft, _, options| draft.of_lasting_removal(&options.topics),
+        ..USUAL
+    },
+    EpisodeTopic {
+        id: "new-names",
+        turns: |subject| u32::from(subject.suite().system.facts().addressing == Addressing::Names),
+        plan: |draft, _, _| draft.of_new_addresses(),
+        ..USUAL
+    },
+    // Many clients run transactions on few keys, without any fault.
+    EpisodeTopic {
+        id: "contention",
+        strategy: Strategy::Transactions,
+        turns: |subject| u32::from(subject.has_transactions()),
+        // Lists show every anomaly that a bank does, apart from those of a read of many rows.
+        workload: |subject, number| {
+            let mut bases = subject.bases.iter().filter(|base| is_of_transactions(base));
+            let base = if number % BANK_EVERY == BANK_EVERY - 1 { bases.next_back() } else { bases.next() };
+            Some(&base?.workload.kind)
+        },
+        takes_any_load: false,
+        plan: |draft, _, _| Some(draft.of_contention()),
+    },
+    EpisodeTopic {
+        id: "bit-rot",
+        turns: |subject| is_requested(subject, BitRot),
+        plan: |draft, _, _| draft.of_damage(BitRot),
+        ..REQUESTED
+    },
+    EpisodeTopic {
+        id: "lost-files",
+        turns: |subject| is_requested(subject, LostFiles),
+        plan: |draft, _, _| draft.of_damage(LostFiles),
+        ..REQUESTED
+    },
+    EpisodeTopic {
+        id: "new-address",
+        turns: |subject| is_requested(subject, NewAddress),
+        plan: |draft, _, _| draft.of_new_addresses(),
+        ..REQUESTED
+    },
+    // Under stalls, large values would leave few calls.
+    EpisodeTopic {
+        id: "stall-thread",
+        turns: |subject| is_requested(subject, StallThread),
+        takes_any_load: false,
+        plan: |draft, _, options| draft.of_stalls(&options.topics),
+        ..REQUESTED
+    },
+];
+const REQUESTED: EpisodeTopic = EpisodeTopic { strategy: Strategy::Requested, ..USUAL };
+
+fn is_requested(subject: &Subject, fault: OptionalFault) -> u32 {
+    subject.with.contains(&fault).into()
+}
+
+fn keeps_data(subject: &Subject) -> bool {
+    subject.suite().system.facts().keeps != Keeps::Nothing
+}
+
+fn can_elect(subject: &Subject) -> bool {
+    subject.fails_over && can_spare_a_node(&subject.suite().system.facts(), subject.sizes[0])
+}
+
+pub(super) fn can_remove_a_member_for_good(subject: &Subject) -> bool {
+    let mut system = subject.suite().system.clone();
+    system.nodes = subject.sizes[0];
+    can_spare_a_node(&system.facts(), system.nodes)
+        && !subject.upgrades()
+        && subject.store.read_steps("remove-member: { back: false }", &system).is_ok()
+}
+
+/// How many episodes of each topic a hunt has begun.
+#[derive(Default)]
+pub struct Turns(BTreeMap<&'static str, usize>);
+
+impl Turns {
+    /// The topic of a strategy that is furthest behind its turns, and the number of its episodes before this one.
+    pub fn next(&mut self, strategy: Strategy, subject: &Subject) -> Option<(&'static EpisodeTopic, usize)> {
+        let served = |topic: &'static EpisodeTopic| {
+            let (turns, begun) = ((topic.turns)(subject), self.0.get(topic.id).copied().unwrap_or(0));
+            // A third of the next episode counts too, so that the rare topics come early and yet not first.
+            (turns > 0).then(|| (topic, (begun as f64 + 1.0 / 3.0) / f64::from(turns)))
+        };
+        let own = EpisodeTopic::all().filter(|topic| topic.strategy == strategy);
+        let (topic, _) = own.filter_map(served).min_by(|(_, one), (_, other)| one.total_cmp(other))?;
+        let begun = self.0.entry(topic.id).or_default();
+        *begun += 1;
+        Some((topic, *begun - 1))
     }
 }
 
-impl Subject {
-    pub(super) fn can_remove_a_member_for_good(&self) -> bool {
-        let mut system = self.suite().system.clone();
-        system.nodes = self.sizes[0];
-        can_spare_a_node(&system.facts(), system.nodes)
-            && !self.upgrades()
-            && self.store.read_steps("remove-member: { back: false }", &system).is_ok()
+impl PartialEq for EpisodeTopic {
+    fn eq(&self, other: &Self) -> bool {
+        self.id == other.id
     }
-
-    /// Whether the reducer may stall threads to bring a finding back. The bundled stores need `--with` for that, because their
-    /// program is mostly the harness.
-    pub fn allows_stalls(&self) -> bool {
-        let is_left_out = self.without.iter().any(|name| name == OptionalFault::StallThread.name());
-        let is_wanted = self.store.has_file() || self.with.contains(&OptionalFault::StallThread);
-        self.faults == FaultSource::Patterns && is_wanted && !is_left_out
-    }
-
-    /// Lets some episodes draw these faults. Call it after the number of nodes is fixed.
-    pub fn include(&mut self, faults: &[OptionalFault]) -> Result<(), Failure> {
-        for fault in faults {
-            if let Some(why) = fault.obstacle(self) {
-                return Err(Failure::usage(format!("--with {} is not possible: {why}", fault.name())));
-            }
-        }
-        self.with = faults.to_vec();
-        Ok(())
-    }
-}
-
-/// The topic of an episode.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum EpisodeTopic {
-    /// A stop of the whole cluster, and another planned restart or replacement.
-    Restarts,
-    /// A member leaves for good, and the others restart.
-    LastingRemoval,
-    /// A node is away until its return needs a snapshot.
-    LongAbsence,
-    /// A node that was away crashes at each file operation of the snapshot that it installs.
-    CrashesInInstall,
-    /// A leader that is cut off takes a burst of writes, and a snapshot follows.
-    LongTail,
-    /// A follower that lags elects a new leader, which is cut off before that follower has caught up.
-    ShortTermsByPartitions,
-    /// The same, but each node is away because it has crashed.
-    ShortTermsByCrashes,
-    /// The writes pause, and a node crashes in an action.
-    CrashInAction,
-    /// The only node of a cluster crashes.
-    SingleNode,
-    Fault(OptionalFault),
-    /// A majority is upgraded and leads, and then a node with the old version takes over.
-    MixedVersions,
-    /// Many clients run transactions on few keys, without any fault.
-    Contention,
-    /// Clients renew leases while the leader is stuck for longer than their TTL.
-    StuckLeader,
-    /// The given number of elections in a row, without a restart.
-    Elections(u32),
-    /// The given number of cycles of any one fault.
-    Cycles(u32),
 }
 
 impl EpisodeTopic {
-    /// The topics of a strategy that this store can take, in the order of their turns.
-    pub fn topics(strategy: Strategy, subject: &Subject) -> Vec<Self> {
-        let facts = subject.suite().system.facts();
-        let has_only_names = facts.addressing == Addressing::Names;
-        let can_be_absent = is_audited(subject) && subject.sizes[0] > 2;
-        let can_elect = subject.fails_over && can_spare_a_node(&facts, subject.sizes[0]);
-        let can_fill = can_be_absent && subject.fails_over;
-        let has_actions =
-            is_audited(subject) && (facts.actions().next().is_some() || subject.takes_snapshots);
-        let has_leases = subject.bases.iter().any(has_leases);
-        let topics = match strategy {
-            Strategy::Operations => vec![
-                (Self::SingleNode, subject.allows_single_node),
-                (Self::Restarts, true),
-                (Self::StuckLeader, has_leases),
-                (Self::CrashInAction, has_actions),
-                (Self::LastingRemoval, subject.can_remove_a_member_for_good()),
-                (Self::Fault(OptionalFault::NewAddress), has_only_names),
-                (Self::SingleNode, subject.allows_single_node),
-                (Self::Restarts, true),
-                (Self::StuckLeader, has_leases),
-                (Self::CrashInAction, has_actions),
-            ],
-            Strategy::Snapshots => vec![
-                (Self::LongAbsence, can_be_absent),
-                (Self::CrashesInInstall, can_fill && facts.keeps != Keeps::Nothing),
-                (Self::LongTail, can_fill),
-                (Self::LongAbsence, can_be_absent),
-                (Self::LongTail, can_fill),
-            ],
-            Strategy::NewLeaders => vec![
-                (Self::ShortTermsByPartitions, can_elect),
-                (Self::ShortTermsByCrashes, can_elect && facts.keeps != Keeps::Nothing),
-            ],
-            Strategy::Transactions => vec![(Self::Contention, subject.has_transactions())],
-            Strategy::Requested => {
-                let can_upgrade = subject.old_version().is_some()
-                    && facts.keeps != Keeps::Nothing
-                    && !subject.without.iter().any(|name| name == "upgrade");
-                subject
-                    .with
-                    .iter()
-                    .map(|fault| (Self::Fault(*fault), true))
-                    .chain([(Self::MixedVersions, can_upgrade)])
-                    .collect()
-            }
-            _ => Vec::new(),
-        };
-        topics.into_iter().filter_map(|(topic, is_possible)| is_possible.then_some(topic)).collect()
+    fn all() -> impl Iterator<Item = &'static Self> {
+        [&SITUATIONS, &PATTERNS].into_iter().chain(&OTHERS).chain([&MIXED_VERSIONS]).chain(&LEAKS)
     }
 
-    /// The topic of the leak check with this number, if it fits into the time. Elections come first, because they involve every node
-    /// and show leaks of all resources.
-    pub fn from_leak_check(
+    #[cfg(test)]
+    pub(crate) fn named(id: &str) -> &'static Self {
+        Self::all().find(|topic| topic.id == id).unwrap()
+    }
+
+    /// The topic and the cycles of the leak check with this number, if it fits into the time. Elections come first, because they involve
+    /// every node and show leaks of all resources.
+    pub fn of_leak_check(
         number: usize,
         subject: &Subject,
         time_left: Duration,
         options: &TopicOptions,
-    ) -> Option<Self> {
-        let is_first = number == 0;
+    ) -> Option<(&'static Self, u32)> {
+        let speed = f64::from(subject.suite().system.speed);
+        let cycle_seconds = options.cycle_failovers * subject.failover_ns as f64 / 1e9 / speed;
+        let fits = |cycles: &u32| f64::from(*cycles) * cycle_seconds <= time_left.as_secs_f64();
         // An upgrade restarts every node.
-        if subject.upgrades() {
-            return None;
-        }
-        let cycle_seconds = options.cycle_failovers * subject.failover_ns as f64
-            / 1e9
-            / f64::from(subject.suite().system.speed);
-        // A hunt that is to fail on leaks must look for them, however slow the store is.
-        let seconds_max = if subject.fails_on_leaks { f64::INFINITY } else { options.leak_seconds_max };
-        let seconds = time_left.as_secs_f64().min(seconds_max);
-        let fits = |cycles: u32| f64::from(cycles) * cycle_seconds <= seconds;
-        let wants_many = !is_first || subject.fails_on_leaks;
-        let cycles =
-            if wants_many && fits(options.many_cycles) { options.many_cycles } else { options.few_cycles };
-        let is_first_long_one = number == 1 && cycles == options.many_cycles;
-        let topic =
-            if is_first || is_first_long_one { Self::Elections(cycles) } else { Self::Cycles(cycles) };
-        fits(cycles).then_some(topic)
-    }
-
-    /// Whether an episode with this topic may write large values.
-    /// The memory for large values would hide a leak. Under stalls, they would leave few calls,
-    /// and they would slow filler writes down.
-    pub(super) fn takes_large_values(self) -> bool {
-        !self.looks_for_leaks()
-            && !matches!(
-                self,
-                Self::Contention
-                    | Self::Fault(OptionalFault::StallThread)
-                    | Self::LongAbsence
-                    | Self::CrashesInInstall
-            )
-    }
-
-    pub fn looks_for_leaks(self) -> bool {
-        matches!(self, Self::Elections(_) | Self::Cycles(_))
+        let cycles = [options.many_cycles, options.few_cycles]
+            .into_iter()
+            .find(fits)
+            .filter(|_| !subject.upgrades())?;
+        let is_of_elections = number == 0 || (number == 1 && cycles == options.many_cycles);
+        Some((&LEAKS[usize::from(!is_of_elections)], cycles))
     }
 }
 
@@ -210,8 +245,7 @@ mod tests {
     use suite::{FaultUse, Suite};
 
     use super::*;
-    use crate::episode::{self, Guide};
-    use crate::options::SearchOptions;
+    use crate::episode;
     use crate::value_sizes::ValueRange;
 
     fn subject(store: &str) -> Subject {
@@ -229,8 +263,8 @@ mod tests {
         assert!(!etcd.allows_stalls() && !subject("raftkv").allows_stalls());
     }
 
-    fn drawn(subject: &Subject, topic: EpisodeTopic, seed: u64) -> Suite {
-        let guide = Guide { topic: Some(topic), ..Guide::default() };
+    fn drawn(subject: &Subject, topic: &str, seed: u64) -> Suite {
+        let guide = Guide { topic: Some(EpisodeTopic::named(topic)), cycles: 30, ..Guide::default() };
         episode::draw(subject, seed, &guide, &SearchOptions::TUNED).unwrap().unwrap().suite
     }
 
@@ -238,28 +272,41 @@ mod tests {
         suite.faults.iter().flat_map(|plan| plan.uses()).collect()
     }
 
+    /// The first topics of a strategy.
+    fn turns(strategy: Strategy, subject: &Subject, count: usize) -> Vec<&'static str> {
+        let mut turns = Turns::default();
+        (0..count).filter_map(|_| Some(turns.next(strategy, subject)?.0.id)).collect()
+    }
+
     #[test]
-    fn a_hunt_that_fails_on_leaks_begins_with_the_long_check_even_for_a_slow_store() {
-        let many = SearchOptions::TUNED.topics.many_cycles;
-        let slow = Subject { failover_ns: 7_000_000_000, ..subject("nats") };
-        let first = |subject: &Subject| {
-            EpisodeTopic::from_leak_check(0, subject, Duration::from_secs(3600), &SearchOptions::TUNED.topics)
+    fn a_leak_check_has_as_many_cycles_as_fit() {
+        let options = &SearchOptions::TUNED.topics;
+        let cycles = |seconds| {
+            let check =
+                EpisodeTopic::of_leak_check(0, &subject("nats"), Duration::from_secs(seconds), options);
+            check.map(|(_, cycles)| cycles)
         };
-        assert_eq!(first(&slow), None);
-        assert_eq!(first(&Subject { fails_on_leaks: true, ..slow }), Some(EpisodeTopic::Elections(many)));
+        assert_eq!([10, 30, 3600].map(cycles), [None, Some(options.few_cycles), Some(options.many_cycles)]);
+    }
+
+    #[test]
+    fn a_few_episodes_have_each_topic_that_the_store_can_take() {
+        let etcd = Subject { fails_over: true, ..subject("etcd-gateway") };
+        let ids = turns(Strategy::Rounds, &etcd, 14);
+        assert_eq!((ids[0], BTreeSet::from_iter(&ids).len()), (SITUATIONS.id, 6), "{ids:?}");
+        assert_eq!(BTreeSet::from_iter(turns(Strategy::Rounds, &subject("nats"), 30)).len(), 2);
+        assert_eq!(turns(Strategy::Requested, &subject("nats"), 1), [""; 0]);
     }
 
     #[test]
     fn short_terms_keep_to_one_way_of_losing_a_node_and_need_no_events() {
+        let topics = [("short-terms-by-partitions", (9, 0)), ("short-terms-by-crashes", (0, 12))];
         for store in ["zookeeper", "hashicorp-raft", "nats"] {
             let subject = Subject { fails_over: true, ..subject(store) };
-            let topics = EpisodeTopic::topics(Strategy::NewLeaders, &subject);
-            assert_eq!(topics.len(), 2, "{store}");
-            for (seed, topic) in (0..6).zip(topics.into_iter().cycle()) {
+            for (seed, (topic, expected)) in (0..6).zip(topics.into_iter().cycle()) {
                 let suite = drawn(&subject, topic, seed);
                 let count = |fault: &str| faults(&suite).iter().filter(|used| used.fault == fault).count();
                 let crashes = count("kill") + count("power-failure");
-                let expected = if topic == EpisodeTopic::ShortTermsByPartitions { (9, 0) } else { (0, 12) };
                 assert_eq!((count("partition"), crashes), expected, "{store}: {suite:?}");
             }
         }
@@ -271,10 +318,7 @@ mod tests {
         let refusal = subject.include(&[OptionalFault::NewAddress]).unwrap_err().message;
         assert!(refusal.contains("by host name"), "{refusal}");
         subject.include(&[OptionalFault::BitRot, OptionalFault::LostFiles]).unwrap();
-        assert!(
-            EpisodeTopic::topics(Strategy::Requested, &subject)
-                .contains(&EpisodeTopic::Fault(OptionalFault::LostFiles))
-        );
+        assert_eq!(turns(Strategy::Requested, &subject, 2), ["bit-rot", "lost-files"]);
         subject.fix_nodes(2);
         assert!(subject.include(&[OptionalFault::BitRot]).unwrap_err().message.contains("minority"));
     }
@@ -284,7 +328,7 @@ mod tests {
         let subject = subject("raftkv");
         for (seed, fault) in (0..6).zip([OptionalFault::BitRot, OptionalFault::LostFiles].into_iter().cycle())
         {
-            let suite = drawn(&subject, EpisodeTopic::Fault(fault), seed);
+            let suite = drawn(&subject, fault.name(), seed);
             assert_eq!(OptionalFault::damage_in(&suite), Some(fault));
             let damage = faults(&suite).into_iter().filter(|used| used.fault == "data-damage");
             let targets: BTreeSet<&str> =
@@ -299,11 +343,11 @@ mod tests {
         let value_range = ValueRange { largest_bytes: 1 << 20, has_empty: true };
         let subject = Subject { value_range, ..subject("etcd-gateway") };
         for seed in 0..20 {
-            let restarts = drawn(&subject, EpisodeTopic::Restarts, seed);
+            let restarts = drawn(&subject, "lasting-removal", seed);
             let stops: Vec<_> = faults(&restarts).into_iter().filter(|used| used.fault == "stop").collect();
             assert!(!stops.is_empty(), "{restarts:?}");
             assert!(stops.iter().all(|used| settings::text(&used.settings, "then") == Ok("kill")));
-            let cycles = drawn(&subject, EpisodeTopic::Cycles(30), seed);
+            let cycles = drawn(&subject, "cycles", seed);
             assert_eq!((faults(&cycles).len(), cycles.faults.as_ref().unwrap().repeat), (1, 30));
             assert_eq!(ValueRange::from_suite(&cycles), ValueRange::default());
         }

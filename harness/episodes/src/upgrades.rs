@@ -61,7 +61,7 @@ mod tests {
     use super::*;
     use crate::episode::{self, Guide};
     use crate::options::SearchOptions;
-    use crate::topic::EpisodeTopic;
+    use crate::topic::MIXED_VERSIONS;
 
     #[test]
     fn an_old_node_gets_two_chances_to_succeed_a_new_leader() {
@@ -69,7 +69,7 @@ mod tests {
         let mut etcd = Subject { failover_ns: 1_000_000_000, fails_over: true, ..etcd };
         etcd.fix_nodes(5);
         etcd.upgrade_from(&["pre-vote=false".to_owned()]).unwrap();
-        let guide = Guide { topic: Some(EpisodeTopic::MixedVersions), ..Guide::default() };
+        let guide = Guide { topic: Some(&MIXED_VERSIONS), ..Guide::default() };
         let episode = episode::draw(&etcd, 1, &guide, &SearchOptions::TUNED).unwrap().unwrap();
         let plan = episode.suite.faults.unwrap();
         let count = |fault: &str| plan.uses().filter(|used| used.fault == fault).count();

@@ -284,7 +284,7 @@ impl FailedRun<'_> {
             stalled_line: None,
             has_come_without_stalls: false,
             proven_needs: (self.subject.faults != FaultSource::AsWritten).then(BTreeSet::new),
-            workloads: [self.subject.workload_of(&self.plan.suite)].into(),
+            workloads: self.subject.workloads_behind(&check.name, &self.plan.suite),
             count: 1,
             first_after_seconds: after_seconds,
             found_by: None,

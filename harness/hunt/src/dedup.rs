@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use nemesis::traits::FaultClass;
+use rundir::PointName;
 
 use super::cause::{FindingCause, ValueAnomaly};
 use super::finding::Finding;
@@ -157,6 +158,7 @@ impl FindingCause {
                     && !self.needs_more_than(other)
                     && !self.would_hide_loss(other)
                     && !self.differs_by_a_crash(other)
+                    && !self.differs_by_a_file_operation(other)
             }
         };
         self.has_symptom_of(other) && (self.is_distinctive || shares_faults)
@@ -192,6 +194,20 @@ impl FindingCause {
             cause.needs.difference(&other.needs).any(|class| class != FaultClass::STALL.id)
         };
         has_crash(self) != has_crash(other) && has_own_class(self, other) && has_own_class(other, self)
+    }
+
+    /// Whether `other` came after a held or failed file operation, and this after none of that kind, or after only one on another file.
+    ///
+    /// Every window ends with a restart, so a bug that needs only a kill would otherwise hide all that the windows find.
+    fn differs_by_a_file_operation(&self, other: &FindingCause) -> bool {
+        let is_like_own = |class: &str| {
+            let Some(own) = self.point.as_deref().map(PointName::of) else { return false };
+            let has_own_file = other.suspects.iter().any(|suspect| PointName::of(suspect).path == own.path);
+            self.fault_classes.contains_key(class) && (self.faults > 1 || has_own_file)
+        };
+        let classes = [FaultClass::SLOW_DISK.id, FaultClass::DISK_ERROR.id];
+        other.point.is_some()
+            && classes.into_iter().any(|class| other.needs.contains(class) && !is_like_own(class))
     }
 
     /// Whether `other` shows a worse loss than this, after a fault that can do that by itself.

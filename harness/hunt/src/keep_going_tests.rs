@@ -229,3 +229,19 @@ fn a_store_whose_failover_is_longer_than_its_recovery_can_be_hunted() {
     let subject = Subject { failover_ns: 60_000_000_000, ..subject() };
     assert!((0..10).all(|seed| !steps(&subject, seed, &Guide::default()).is_empty()));
 }
+
+#[test]
+fn a_bug_that_needs_only_a_kill_hides_nothing_that_came_after_a_held_operation() {
+    let at = |point: &str, classes: &[&str]| {
+        let mut occurrence = finding("wrong-value", classes, "register");
+        let cause = occurrence.cause.as_mut().unwrap();
+        (cause.point, cause.suspects) = (Some(point.to_owned()), vec![point.to_owned()]);
+        occurrence
+    };
+    let count = |occurrences| dedup::findings_of(occurrences).len();
+    let held = || at("sync log", &["kill", "slow-disk"]);
+    assert_eq!(count(vec![finding("wrong-value", &["kill"], "register"), held(), held()]), 2);
+    assert_eq!(count(vec![held(), at("sync log", &["disk-error", "kill", "slow-disk"])]), 2);
+    let with_one_hold_of = |point| count(vec![at(point, &["slow-disk"]), held()]);
+    assert_eq!(["write log", "write db"].map(with_one_hold_of), [1, 2]);
+}

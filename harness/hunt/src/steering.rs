@@ -38,9 +38,9 @@ pub(super) fn avoid(
                 .iter()
                 .filter_map(|occurrence| occurrence.cause.as_ref())
                 .filter(|explained| cause.explains(explained));
-            let points: BTreeSet<String> = own.filter_map(|explained| explained.point.clone()).collect();
-            let is_specific = points.len() <= options.specific_points_max;
-            avoided.points.extend(points);
+            let points = BTreeSet::from_iter(own.map(|explained| explained.point.clone()));
+            let is_specific = points.len() <= options.specific_points_max && !points.contains(&None);
+            avoided.points.extend(points.into_iter().flatten());
             if is_specific {
                 continue;
             }

@@ -15,7 +15,7 @@ use suite::{CheckUse, Suite};
 use super::evidence::RecordedRun;
 use super::judged::Check;
 use super::limits::JudgeLimits;
-use super::{expected, leases, proof, reported, undecided};
+use super::{expected, leases, mixed, proof, reported, undecided};
 
 /// Reads traces and history into `recorded`, and judges the checks of the suite, in its order.
 pub(super) fn judge(
@@ -89,6 +89,7 @@ pub fn shows_loss(suite: &Suite, dir: &RunDir, from: usize) -> Option<bool> {
         return None;
     }
     let history = super::history_of(dir);
+    let history = mixed::calls_for(LOST_COMMITS, suite, &history);
     let run = Run::of_history(&history, Some(from));
     let begun = Instant::now();
     let budget =
@@ -128,7 +129,7 @@ fn property(
         return timed(check, suite, begun, verdict);
     };
     let run = Run {
-        history: &recorded.history,
+        history: &mixed::calls_for(kind.name, suite, &recorded.history),
         final_reads_from: recorded.final_reads_from(),
         trace,
         convergence_ns: suite.convergence_ns(),

@@ -17,7 +17,10 @@ const COUNTING_TIMEOUT: Duration = Duration::from_secs(60);
 impl RecordedRun {
     /// The lost updates and the stale reads of the whole run. `None` if not all of the history could be examined.
     pub fn anomalies(&self, suite: &Suite) -> Option<Anomalies> {
-        self.count(|run, budget| count_anomalies_with(run, &suite.loss_settings(), budget).ok())
+        let history = super::mixed::calls_for(checker::properties::names::LOST_COMMITS, suite, &self.history);
+        self.count(|run, budget| {
+            count_anomalies_with(&Run { history: &history, ..*run }, &suite.loss_settings(), budget).ok()
+        })
     }
 
     /// What became of the elements of all queues, likewise.

@@ -15,7 +15,8 @@ pub(super) fn unchecked(suite: &Suite, recorded: &RecordedRun) -> Vec<String> {
     let budget = Budget { expired: &|| false, memory_bytes: JudgeLimits::default().memory };
     let checks = suite.checks.iter().filter(|used| used.check == LEASE_EXPIRY);
     let disturbances = &disturbances(suite, recorded);
-    let run = Run { disturbances, ..Run::of_history(&recorded.history, None) };
+    let history = super::mixed::calls_for(LEASE_EXPIRY, suite, &recorded.history);
+    let run = Run { disturbances, ..Run::of_history(&history, None) };
     checks.flat_map(|check| properties::judge_leases(&run, &check.settings, &budget).unchecked).collect()
 }
 

@@ -48,6 +48,7 @@ mod leases;
 mod limitations;
 mod limits;
 mod measures;
+mod mixed;
 mod processes;
 mod promise;
 pub mod proof;
@@ -184,6 +185,7 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     let suite = &plan.suite;
     // This reads the history, so it comes before everything else that looks at calls.
     let mut checks = checks::judge(suite, dir, recorded, limits);
+    let of_idle_checks = mixed::drop_idle_checks(plan, &mut checks);
     stated::add(suite, &recorded.steps, &mut checks);
     recorded.leaks = leaks::check(suite, recorded);
     let mut remarks = recorded.reading_remarks.clone();
@@ -226,8 +228,12 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
         ..Exercised::new(plan, recorded, &checks)
     };
     let of_record = recorded.record.as_ref().map(|record| unchecked::of_record(suite, record));
-    let unchecked =
-        [unchecked::omissions(plan, dir, recorded, &checks), audit.unchecked, of_record.unwrap_or_default()];
+    let unchecked = [
+        unchecked::omissions(plan, dir, recorded, &checks),
+        audit.unchecked,
+        of_record.unwrap_or_default(),
+        of_idle_checks,
+    ];
     remarks.extend(exercised.add_unchecked(unchecked.concat()));
     let vacuous = vacuity::vacuity(plan, recorded, &exercised)
         .or_else(|| guests::vacuity(suite, recorded))

@@ -72,6 +72,12 @@ use super::watch::NodeWatch;
 use crate::error::{Result, failed};
 use crate::recorder::HistoryFile;
 
+/// A client for the calls that follow a hold, and the node that it asks first.
+pub(super) struct FollowUpClient {
+    pub(super) home: NodeId,
+    pub(super) client: Arc<dyn Client>,
+}
+
 /// An event of a run.
 pub(super) enum Incoming {
     Completed {
@@ -119,7 +125,13 @@ pub(super) enum Incoming {
     Exited(NodeExited),
     Entered(Entered),
     /// A call of this node is held at a crash point.
-    Held(NodeId),
+    Held(NodeId, Duration),
+    FollowedUp {
+        caller: FollowUpClient,
+        process: ProcessId,
+        op: Op,
+        completion: Completion,
+    },
     Guest(GuestEvent),
     /// The user has interrupted the run, or it cannot get a verdict any more.
     Interrupted,
@@ -184,7 +196,9 @@ pub(super) struct TimelineState {
     pub(super) has_begun_repair: bool,
     pub(super) majority: MajorityWatch,
     pub(super) recovered_after: Option<Nanos>,
-    open_calls: usize,
+    pub(super) open_calls: usize,
+    /// The idle clients for the calls that follow a hold.
+    pub(super) follow_up_clients: Vec<FollowUpClient>,
     last_completion: Nanos,
     /// When the open call of each client began.
     called: BTreeMap<usize, Nanos>,
@@ -313,7 +327,7 @@ impl EventLoop {
             .watch(&moments, &self.cluster, &self.sender)
             .map_err(crate::error::RecordingError::Setup)?;
         let sender = self.sender.clone();
-        self.cluster.report_holds(move |node| drop(sender.send(Incoming::Held(node))));
+        self.cluster.report_holds(move |node, lasts| drop(sender.send(Incoming::Held(node, lasts))));
         self.members.follow_store();
         let earlier_freezes = self.clock.freezes(0).len();
         self.state.freezes = earlier_freezes..earlier_freezes;
@@ -385,7 +399,10 @@ impl EventLoop {
                 self.watch_majority(now);
                 self.take_report(now, report?)
             }
-            Incoming::Held(node) => self.moment(events::moment::Moment::Held, node, now),
+            Incoming::Held(node, lasts) => self.held(now, node, lasts),
+            Incoming::FollowedUp { caller, process, op, completion } => {
+                self.followed_up(now, caller, process, op, completion)
+            }
             Incoming::Entered(entered) => self.entered(entered, now),
             Incoming::Observed { node, asked, life, view, process } => {
                 self.observed(now, node, asked, life, view, process)
@@ -556,6 +573,7 @@ impl EventLoop {
         }
         match action {
             DirectorCommand::Call { client, process, op } => self.call(client, process, op)?,
+            DirectorCommand::FollowUp { node, process, op } => self.follow_up(node, process, op)?,
             DirectorCommand::Intervene => return self.intervene(now),
             DirectorCommand::ChooseReaders => {
                 let first_read = self.state.phases.last().map_or(0, |reads| reads.events);

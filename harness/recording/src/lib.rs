@@ -16,6 +16,7 @@ mod executor;
 mod exits;
 mod faults;
 mod first_start;
+mod follow_ups;
 mod guests;
 pub mod host_limits;
 mod inferred;
@@ -598,12 +599,18 @@ fn workload(plan: &Plan) -> Result<Box<dyn Workload>> {
     if using.kind == SCRIPTED {
         return Ok(Box::new(LastClient::default()));
     }
-    let kind = workloads::find(&using.kind)
-        .ok_or_else(|| failed(format!("no workload is called {}", using.kind)))?;
-    let mut settings = using.settings.clone();
     let is_eventual = plan.suite.system.facts().converges_ns.is_some();
-    settings.0.insert(workloads::OWN_KEYS.to_owned(), checker::params::Param::Flag(is_eventual));
-    (kind.build)(&settings, using.clients, plan.streams.workload).map_err(failed)
+    let mut parts = Vec::new();
+    for (kind, settings) in using.parts() {
+        let kind = workloads::find(kind).ok_or_else(|| failed(format!("no workload is called {kind}")))?;
+        let mut settings = settings.clone();
+        settings.0.insert(workloads::OWN_KEYS.to_owned(), checker::params::Param::Flag(is_eventual));
+        parts.push((
+            kind.name,
+            (kind.build)(&settings, using.clients, plan.streams.workload).map_err(failed)?,
+        ));
+    }
+    Ok(Box::new(workloads::Mixed::new(parts, using.clients)))
 }
 
 /// The processor time of this process so far, without its children.

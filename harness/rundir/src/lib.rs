@@ -64,6 +64,8 @@ pub const FINAL_WRITES: &str = "between-final-reads";
 
 /// The first process of the steps' own clients, if a workload runs beside them.
 pub const STEP_PROCESSES_FROM: u64 = 1_000_000_000;
+/// The processes of the calls that follow a hold are numbered from here.
+pub const FOLLOW_UP_PROCESSES_FROM: u64 = 500_000_000;
 
 /// The harness's record of a run beside the history: `run.json`. Read it with [`layout::RunDir::record`], which converts older formats.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -184,7 +186,7 @@ pub struct RunRecord {
     /// The crash points that the nodes came to, if they were watched.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub points: Vec<PointRecord>,
-    /// When the targets of each `crash-at` first came to each point.
+    /// When the targets of each `crash-at` came to each point for the first three times.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub first_passes: Vec<(Nanos, String)>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]

@@ -39,6 +39,7 @@ pub mod replay;
 mod same_violation;
 mod scenario;
 mod search;
+mod sections;
 mod shrunk;
 mod simplify;
 pub mod stalls;

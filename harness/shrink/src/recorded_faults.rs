@@ -34,6 +34,8 @@ pub struct RecordedFaults {
     pub(super) turns_max: u32,
     pub(super) played_max: usize,
     pub(super) hits: Vec<Hit>,
+    /// The check that the run has violated.
+    pub(super) check: Option<String>,
     /// The wall-clock time that the run took.
     pub(super) took: Duration,
 }
@@ -51,7 +53,16 @@ impl RecordedFaults {
         let took = suite.duration() / suite.system.speed;
         let whole = Draft::from(suite);
         let (turns_max, played_max) = (whole.turns(), whole.faults() * whole.turns() as usize);
-        Self { start: whole.clone(), whole, last: None, turns_max, played_max, hits: Vec::new(), took }
+        Self {
+            start: whole.clone(),
+            whole,
+            last: None,
+            turns_max,
+            played_max,
+            hits: Vec::new(),
+            check: None,
+            took,
+        }
     }
 
     /// Moves the recorded faults into `suite`, which supplies the name, the checks and all other settings.
@@ -102,6 +113,7 @@ impl RecordedFaults {
         let turns_max = if is_mix { TURNS_OF_A_MIX } else { whole.turns() };
         Ok(Self {
             played_max: whole.faults() * whole.turns() as usize,
+            check: Some(name.to_owned()),
             hits: kills::hits(&recorded.dir, plan, until),
             took: Duration::from_nanos(end.or(recorded.time_of(check)).unwrap_or(0))
                 / plan.suite.system.speed,

@@ -23,11 +23,20 @@ const LOW_RATE: f64 = 100.0;
 const FEW_KEYS: u64 = 16;
 
 /// A changed suite, and the change in words.
-type Change = (String, Suite);
+pub(super) type Change = (String, Suite);
 
 /// The kinds of change. Those that make the next runs quicker come first.
-pub(super) const CHANGES: [fn(&Suite) -> Vec<Change>; 7] =
-    [smaller_audit, sooner, smaller_cluster, simpler_faults, fewer_waits, shorter_faults, moments_for_times];
+pub(super) const CHANGES: [fn(&Suite) -> Vec<Change>; 9] = [
+    smaller_audit,
+    sooner,
+    |suite| single_workloads(suite, None),
+    smaller_cluster,
+    without_holds,
+    simpler_faults,
+    fewer_waits,
+    shorter_faults,
+    moments_for_times,
+];
 
 /// The plainest forms of a suite, which are tried before any fault is taken out. Many bugs that a hunt finds at a crash point or with
 /// large values only need a failover, and such a suite is quicker and fails more often.
@@ -86,6 +95,31 @@ fn smaller_audit(suite: &Suite) -> Vec<Change> {
             ),
         ],
     )
+}
+
+/// The suite with one of its several workloads. With a check, only the workloads behind its violation are tried.
+pub(super) fn single_workloads(suite: &Suite, check: Option<&str>) -> Vec<Change> {
+    let singles =
+        episodes::episode::single_workloads(suite, check).into_iter().filter(|single| single != suite);
+    singles.map(|single| (format!("only the workload `{}`", single.workload.kind), single)).collect()
+}
+
+/// The suite whose calls fail or crash their node at once, without being held first.
+pub(super) fn without_holds(suite: &Suite) -> Vec<Change> {
+    let at_once = with_plan(suite, |plan| {
+        let mut was_held = false;
+        plan.steps.retain_mut(|step| {
+            if let FaultStep::Fault(used) = step
+                && faults::is_at_crash_points(used)
+            {
+                let hold = used.settings.0.get_mut("hold");
+                was_held = hold
+                    .is_some_and(|hold| std::mem::replace(hold, Param::Duration(0)) != Param::Duration(0));
+            }
+            !was_held || step.moment() != Some(Moment::Held)
+        });
+    });
+    others(suite, [("no hold", at_once)])
 }
 
 /// The changes that shorten a suite: dropping the waits that lead to no fault, dropping only those before the first fault, and

@@ -17,6 +17,7 @@ mod etcd;
 mod fit;
 mod lacks;
 mod language;
+mod mixed;
 mod model;
 mod naming;
 mod programs;
@@ -47,6 +48,7 @@ pub use entries::{
 };
 pub use fit::takes_leader_out;
 pub use language::{Bilingual, Language};
+pub use mixed::judges;
 pub use model::{
     BoundComparison, CheckUse, DataPlace, Expect, FaultOrder, FaultPlan, FaultStep, FaultUse, RuleUse,
     SCRIPTED, SEED, Suite, SuiteFile, SystemUse, Threshold, WHEN, WorkloadUse, without_idle_heals,

@@ -140,6 +140,9 @@ pub struct WorkloadUse {
     pub op_timeout_ns: u64,
     /// The kind's own settings.
     pub settings: Params,
+    /// The further kinds that share the clients and the rate, each with its settings.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub also: Vec<(String, Params)>,
 }
 
 /// Faults that are drawn at random, or that follow one another.
@@ -357,9 +360,8 @@ impl Expect {
 impl Suite {
     /// The functions that its clients call.
     pub fn functions(&self) -> Vec<&'static str> {
-        workloads::find(&self.workload.kind)
-            .map(|kind| (kind.functions)(&self.workload.settings))
-            .unwrap_or_default()
+        let of_part = |(kind, settings)| Some((workloads::find(kind)?.functions)(settings));
+        self.workload.parts().filter_map(of_part).flatten().collect()
     }
 
     /// The name, and that of the cell after a `/`; also the directory of its runs.

@@ -44,7 +44,7 @@ fn suite(vocabulary: &Vocabulary) -> Value {
             "pattern": "^[a-z0-9][a-z0-9._-]{0,63}$",
         },
         "system": any_of("What is tested.", vocabulary.systems.iter().map(system).chain(of_file(vocabulary))),
-        "workload": any_of("What the clients do.", vocabulary.workloads.iter().map(|workload| self::workload(&workload.entry))),
+        "workload": any_of("What the clients do.", vocabulary.workloads.iter().map(|workload| self::workload(&workload.entry, vocabulary))),
         "warm-up": duration("How long the clients work before the first fault can come.", Some(decode::WARM_UP)),
         "duration": duration("How long faults are injected.", None),
         "faults": faults(vocabulary),
@@ -334,7 +334,7 @@ fn rules(rule_book: &RuleBook) -> Value {
     json!({ "description": "Protocol rules.", "type": ["object", "null"], "properties": properties, "additionalProperties": false })
 }
 
-fn workload(entry: &RegistryEntry) -> Value {
+fn workload(entry: &RegistryEntry, vocabulary: &Vocabulary) -> Value {
     let (mut properties, mut required) = settings_of(entry.settings);
     properties.insert("kind".to_owned(), json!({ "const": entry.name }));
     required.push("kind");
@@ -353,6 +353,10 @@ fn workload(entry: &RegistryEntry) -> Value {
         Some(decode::OP_TIMEOUT),
     );
     properties.insert("op-timeout".to_owned(), timeout);
+    let further = workloads::further_kinds().filter_map(|kind| vocabulary.workload(kind));
+    let further = any_of("A further workload.", further.flat_map(|further| named(&further.entry, [])));
+    let also = json!({ "description": "Further workloads, which share the clients.", "type": "array", "items": further });
+    properties.extend(workloads::takes_further_kinds(entry.name).then(|| ("also".to_owned(), also)));
     object(entry.summary, properties, &required)
 }
 

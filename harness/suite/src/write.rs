@@ -20,13 +20,13 @@ pub fn suite(suite: &Suite, store: &str) -> String {
         used.rate.map_or_else(|| "rate: max".to_owned(), |rate| format!("rate: {rate}/s")),
         format!("op-timeout: {}", duration_text(used.op_timeout_ns)),
     ];
-    workload.extend(changed(workloads::find(&used.kind).map_or(&[], |kind| kind.settings), &used.settings));
+    let known_of = |kind| workloads::find(kind).map_or(&[][..], |kind| kind.settings);
+    workload.extend(changed(known_of(&used.kind), &used.settings));
+    let further = used.also.iter().map(|(kind, settings)| named(kind, known_of(kind), settings));
+    workload.extend((!used.also.is_empty()).then(|| format!("also: {}", list(further))));
     let checks = suite.checks.iter().map(|used| {
         let known = checker::properties::find(&used.check).map_or(&[][..], |kind| kind.settings);
-        match changed(known, &used.settings) {
-            given if given.is_empty() => used.check.clone(),
-            given => map([format!("{}: {}", used.check, map(given))]),
-        }
+        named(&used.check, known, &used.settings)
     });
     let audit = suite.audit.as_ref().map(|audit| changed(crate::audit::SETTINGS, &audit.params()));
     let audit = audit.map(|settings| format!("audit: {}\n", map(settings))).unwrap_or_default();
@@ -48,6 +48,14 @@ pub fn suite(suite: &Suite, store: &str) -> String {
         format!("expect: {expect}\n"),
     ]
     .join("\n")
+}
+
+/// The name alone, or with the settings that are no defaults.
+fn named(name: &str, known: &[Setting], settings: &Params) -> String {
+    match changed(known, settings) {
+        given if given.is_empty() => name.to_owned(),
+        given => map([format!("{name}: {}", map(given))]),
+    }
 }
 
 pub fn system(system: &SystemUse, store: &str) -> Vec<String> {

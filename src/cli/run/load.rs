@@ -43,6 +43,11 @@ pub(super) fn replace(args: &Args, loaded: &mut LoadedSuite) -> Result<(), Failu
         };
         (kind.build)(&suite.workload.settings, clients, 0)
             .map_err(|why| Failure::usage(format!("{file} cannot run with --clients {clients}: {why}")))?;
+        if clients <= suite.workload.also.len() {
+            return Err(Failure::usage(format!(
+                "{file} cannot run with --clients {clients}: each workload needs a client"
+            )));
+        }
         let factor = (clients as f64 / suite.workload.clients as f64).min(1.0);
         scale_counts(suite, factor, |measure| measure == "ops_ok");
         suite.workload.clients = clients;

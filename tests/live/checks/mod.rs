@@ -3,6 +3,7 @@
 //! `rows.rs` is the table, and `table.rs` runs it. `scenario_rows.rs` and `scenario_table.rs` do the same for the rows of
 //! `ask --store`. The other tests are about the words of a result, on the same store.
 
+mod mixed;
 mod processes;
 mod promises;
 mod replicas;

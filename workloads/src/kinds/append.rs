@@ -18,7 +18,7 @@
 //! Anomalies from Experimental Observations" (VLDB 2020), on why appends say so much.
 
 use vocabulary::params::{Params, Setting, SettingType};
-use vocabulary::{Op, Outcome, ProcessId};
+use vocabulary::{Op, Outcome, ProcessId, Reply};
 
 use super::WorkloadKind;
 use crate::draw::Draws;
@@ -91,6 +91,10 @@ impl Workload for Append {
             "append" => Op::Append { key, value: self.values.fresh(cx.client) },
             _ => Op::Read { key },
         })
+    }
+
+    fn follow_up(&self, update: &Op, _: &Reply) -> Option<Op> {
+        Some(Op::Read { key: update.key().clone() })
     }
 
     fn completed(&mut self, _: ProcessId, _: &Op, _: &Outcome) {}

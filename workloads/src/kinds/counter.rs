@@ -8,7 +8,7 @@
 //! Updates are not unique, so a key gets few operations: the search for an order grows with the unknown ones.
 
 use vocabulary::params::{Params, Setting, SettingType};
-use vocabulary::{Op, Outcome, ProcessId, Value};
+use vocabulary::{Op, Outcome, ProcessId, Reply, Value};
 
 use super::{WorkloadKind, call};
 use crate::draw::Draws;
@@ -66,6 +66,10 @@ impl Workload for Counter {
             "decrement" => call("increment", key, Value::Int(-amount)),
             _ => Op::Read { key },
         })
+    }
+
+    fn follow_up(&self, update: &Op, _: &Reply) -> Option<Op> {
+        Some(Op::Read { key: update.key().clone() })
     }
 
     fn completed(&mut self, _: ProcessId, _: &Op, _: &Outcome) {}

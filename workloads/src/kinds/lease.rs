@@ -143,6 +143,10 @@ impl Workload for Leases {
         Step::Call(self.renewal(cx).unwrap_or_else(|| self.grant_or_read(cx)))
     }
 
+    fn follow_up(&self, update: &Op, _: &Reply) -> Option<Op> {
+        Lease::of(update).map(|lease| if self.renewed_max > 0 { lease.renew() } else { lease.read() })
+    }
+
     fn completed(&mut self, process: ProcessId, op: &Op, outcome: &Outcome) {
         let Some(cx) = self.open.remove(&process) else { return };
         let all = &mut self.granted[cx.client];

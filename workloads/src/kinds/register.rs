@@ -181,6 +181,10 @@ impl Workload for Register {
         Step::Call(op)
     }
 
+    fn follow_up(&self, update: &Op, _: &Reply) -> Option<Op> {
+        Some(Op::Read { key: update.key().clone() })
+    }
+
     fn completed(&mut self, process: ProcessId, op: &Op, outcome: &Outcome) {
         let client = self.clients.remove(&process);
         if let Some(client) = client {

@@ -17,7 +17,7 @@
 //! Deliberately absent: removal, which would turn the question "was it lost" into a search.
 
 use vocabulary::params::{Params, Setting, SettingType};
-use vocabulary::{Op, Outcome, ProcessId};
+use vocabulary::{Op, Outcome, ProcessId, Reply};
 
 use super::WorkloadKind;
 use crate::draw::Draws;
@@ -82,6 +82,10 @@ impl Workload for Set {
             "add" => Op::Add { key, value: self.values.fresh(cx.client) },
             _ => Op::Members { key },
         })
+    }
+
+    fn follow_up(&self, update: &Op, _: &Reply) -> Option<Op> {
+        Some(Op::Members { key: update.key().clone() })
     }
 
     fn completed(&mut self, _: ProcessId, _: &Op, _: &Outcome) {}

@@ -87,6 +87,11 @@ impl Workload for Watch {
         })
     }
 
+    fn follow_up(&self, update: &Op, reply: &Reply) -> Option<Op> {
+        let Reply::Value(revision @ Value::Int(_)) = reply else { return None };
+        Some(call("watch", update.key().clone(), revision.clone()))
+    }
+
     fn completed(&mut self, process: ProcessId, op: &Op, outcome: &Outcome) {
         let client = self.watchers.remove(&process);
         match (op, outcome, client) {

@@ -5,9 +5,9 @@ use rand::SeedableRng;
 use rand_chacha::ChaCha12Rng;
 use suite::{FaultPlan, FaultStep};
 
-use super::{Draft, Guide, action_step};
+use super::{Draft, Guide, action_step, has_any};
 use crate::fault_patterns;
-use crate::options::{RoundOptions, SearchOptions};
+use crate::options::SearchOptions;
 use crate::situations::choice::Offer;
 use crate::situations::{Pair, Situation};
 use crate::subject::{FaultSource, Subject};
@@ -51,19 +51,22 @@ impl Offer {
 
 impl Draft<'_> {
     /// `None` if the store can take none of the rounds.
-    pub(super) fn of_rounds(&mut self, guide: &Guide, options: &RoundOptions) -> Option<FaultPlan> {
+    pub(super) fn of_rounds(&mut self, guide: &Guide, options: &SearchOptions) -> Option<FaultPlan> {
         let mut steps: Vec<FaultStep> =
             guide.rounds.iter().filter_map(|pair| self.round(pair)).flatten().collect();
         if steps.is_empty() {
             return None;
         }
-        self.suite.duration_ns = self.failovers(options.failovers_max);
+        self.suite.duration_ns = self.failovers(options.rounds.failovers_max);
+        if self.suite.system.nodes == 1 || has_any(&steps, &["stop", "rolling-restart"]) {
+            self.protect_newest_writes(&options.topics);
+        }
         if guide.workload.is_some() {
             if self.allowed_actions().next().is_some()
                 && let Some(actions) = self.expand_with("$many-actions", Vec::new(), usize::MAX)
             {
                 steps.splice(..0, actions);
-                self.suite.duration_ns += self.failovers(options.actions_failovers_max);
+                self.suite.duration_ns += self.failovers(options.rounds.actions_failovers_max);
             }
             steps.extend(self.stop_of_cluster().unwrap_or_default());
         }
@@ -90,6 +93,9 @@ impl Draft<'_> {
 
     pub(super) fn expand_round(&mut self, text: &str, node: &str, fault: &str) -> Option<Vec<FaultStep>> {
         let mut own = vec![("node", vec![node.to_owned()]), ("the-fault", vec![fault.to_owned()])];
+        if node == "actor" {
+            own.push(("peers", vec!["others".to_owned()]));
+        }
         if self.suite.system.nodes < Situation::FollowsMinority.description().nodes_min {
             own.push(("minority", vec!["actor".to_owned()]));
         }

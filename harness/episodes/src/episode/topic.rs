@@ -1,4 +1,4 @@
-//! Draws the steps of an episode that is about [`EpisodeTopic`].
+//! Draws the steps of an episode that is about a [topic](crate::topic).
 
 use checker::params::Param;
 use events::moment::Moment;
@@ -7,11 +7,10 @@ use rand::seq::SliceRandom;
 use stores::system::NodeId;
 use suite::{FaultPlan, FaultStep};
 
-use super::{Draft, Guide};
+use super::Draft;
 use crate::optional_fault::OptionalFault;
 use crate::options::TopicOptions;
 use crate::subject::{can_spare_a_node, is_of_transactions};
-use crate::topic::EpisodeTopic;
 use crate::{fault_patterns, leases};
 
 /// The steps of those parts that the store can take. `None` if it takes neither.
@@ -20,45 +19,6 @@ fn joined(parts: [Option<Vec<FaultStep>>; 2]) -> Option<Vec<FaultStep>> {
 }
 
 impl Draft<'_> {
-    /// The plan, with its number of turns. `None` if the store cannot take it, and the suite is then as it was.
-    pub(super) fn of_topic(
-        &mut self,
-        topic: EpisodeTopic,
-        guide: &Guide,
-        options: &TopicOptions,
-    ) -> Option<FaultPlan> {
-        match topic {
-            EpisodeTopic::LongAbsence => self.of_absence().map(|steps| self.once(steps, options)),
-            EpisodeTopic::LongTail => self.of_long_tail().map(|steps| self.once(steps, options)),
-            EpisodeTopic::CrashesInInstall => {
-                self.of_crashes_in_install(guide).map(|steps| self.once(steps, options))
-            }
-            EpisodeTopic::CrashInAction => {
-                self.of_crash_in_action(guide).map(|steps| self.once(steps, options))
-            }
-            EpisodeTopic::ShortTermsByPartitions => self.of_short_terms("$short-term-by-partitions", options),
-            EpisodeTopic::ShortTermsByCrashes => self.of_short_terms("$short-term-by-crashes", options),
-            EpisodeTopic::SingleNode => self.of_single_node(options),
-            EpisodeTopic::MixedVersions => self.of_mixed_versions(options),
-            EpisodeTopic::Contention => Some(self.of_contention()),
-            EpisodeTopic::Restarts => self.of_restarts(options),
-            EpisodeTopic::LastingRemoval => self.of_lasting_removal(options),
-            EpisodeTopic::Fault(OptionalFault::NewAddress) => self.of_new_addresses(),
-            EpisodeTopic::Fault(OptionalFault::StallThread) => self.of_stalls(options),
-            EpisodeTopic::Fault(damage) => self.of_damage(damage),
-            EpisodeTopic::StuckLeader if self.lease_times.is_none() => None,
-            EpisodeTopic::StuckLeader => self.expand("$stuck-leader").map(FaultPlan::of_steps),
-            EpisodeTopic::Elections(cycles) => {
-                let steps = self.expand("$election-cycle").or_else(|| self.expand("$leak-cycle"))?;
-                Some(self.of_cycles(steps, cycles, options))
-            }
-            EpisodeTopic::Cycles(cycles) => {
-                let steps = self.expand("$leak-cycle")?;
-                Some(self.of_cycles(steps, cycles, options))
-            }
-        }
-    }
-
     fn repeated(&mut self, steps: Vec<FaultStep>) -> FaultPlan {
         self.in_turns(FaultPlan::of_steps(steps), self.options.turns)
     }
@@ -69,8 +29,13 @@ impl Draft<'_> {
         FaultPlan::of_steps(steps)
     }
 
+    pub(crate) fn of_long_tail(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
+        let steps = self.expand_round("$long-tail", "actor", "")?;
+        Some(self.once(suite::without_idle_heals(steps), options))
+    }
+
     /// Draws each term anew, so that one episode ends its terms at different moments.
-    fn of_short_terms(&mut self, term: &str, options: &TopicOptions) -> Option<FaultPlan> {
+    pub(crate) fn of_short_terms(&mut self, term: &str, options: &TopicOptions) -> Option<FaultPlan> {
         let mut own = Vec::new();
         if !self.subject.moments().any(|moment| moment == Moment::Ack) {
             own.push(("until-first-ack", vec!["after: elected".to_owned()]));
@@ -84,7 +49,7 @@ impl Draft<'_> {
 
     /// Upgrades all nodes but a minority of the replicas, and lets each version lead after the other one. The rest is upgraded last, or
     /// stays behind until the final reads.
-    fn of_mixed_versions(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
+    pub(crate) fn of_mixed_versions(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
         let mut new = self.subject.begin_with_old_version(&mut self.suite);
         let mut replicas = Vec::from_iter(new.iter().copied().filter(|node| self.facts.holds_data(*node)));
         replicas.shuffle(&mut self.random);
@@ -122,15 +87,8 @@ impl Draft<'_> {
         nodes.iter().filter_map(upgrade).flatten().collect()
     }
 
-    fn of_single_node(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
-        let turns = (0..self.options.turns).map(|_| self.expand("$single-node"));
-        let steps = turns.collect::<Option<Vec<_>>>()?.concat();
-        self.protect_newest_writes(options);
-        Some(self.once(steps, options))
-    }
-
     /// A crash puts only the newest writes at risk, and the first write after the restart would hide their loss.
-    fn protect_newest_writes(&mut self, options: &TopicOptions) {
+    pub(super) fn protect_newest_writes(&mut self, options: &TopicOptions) {
         if let Some(share) = self.suite.workload.settings.0.get_mut("write-once") {
             *share = Param::Number(options.write_once_share);
         }
@@ -140,23 +98,15 @@ impl Draft<'_> {
         self.expand("$cluster-stop").or_else(|| self.expand("$unordered-stop"))
     }
 
-    fn of_lasting_removal(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
+    pub(crate) fn of_lasting_removal(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
         let removal = self.expand("$lasting-removal")?;
         let restarts = joined([self.expand("$restart"), self.stop_of_cluster()])?;
-        self.suite.duration_ns = self.failovers(options.restarts_failovers);
-        Some(FaultPlan::of_steps([removal, restarts].concat()))
-    }
-
-    fn of_restarts(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
-        let steps = joined([self.stop_of_cluster(), self.expand("$operation")])?;
-        self.suite.duration_ns = self.failovers(options.restarts_failovers);
-        self.protect_newest_writes(options);
-        Some(self.repeated(steps))
+        Some(self.once([removal, restarts].concat(), options))
     }
 
     /// The plan that gives a node a new address.
     /// A node that its peers cannot find any more goes unnoticed until they need it for a majority, so another node stays down.
-    fn of_new_addresses(&mut self) -> Option<FaultPlan> {
+    pub(crate) fn of_new_addresses(&mut self) -> Option<FaultPlan> {
         let steps = self.expand("$new-address")?;
         Some(FaultPlan { permanent: self.permanent_fault(), ..self.repeated(steps) })
     }
@@ -165,7 +115,7 @@ impl Draft<'_> {
     ///
     /// A race either leaves damage on the disk, which shows after a crash, or gives a wrong answer at once. The first kind needs
     /// writes that nobody overwrites. The second needs calls on the same key, of few clients or of many.
-    fn of_stalls(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
+    pub(crate) fn of_stalls(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
         let stalls = self.expand("$stall-thread")?;
         let crashes = if self.random.random() { self.expand("$crash-under-stalls") } else { None };
         let has_crashes = crashes.is_some();
@@ -205,7 +155,7 @@ impl Draft<'_> {
 
     /// The plan that damages files.
     /// All damage hits one node, so the other nodes keep all acknowledged data between them.
-    fn of_damage(&mut self, damage: OptionalFault) -> Option<FaultPlan> {
+    pub(crate) fn of_damage(&mut self, damage: OptionalFault) -> Option<FaultPlan> {
         let nodes = self.suite.system.nodes;
         if !can_spare_a_node(&self.facts, nodes) {
             return None;
@@ -218,14 +168,20 @@ impl Draft<'_> {
         Some(self.repeated(steps))
     }
 
-    /// The plan that repeats `steps` for `cycles` cycles, to look for leaks.
+    /// The plan that repeats this cycle, or else any other one, to look for leaks.
     /// Few clients make few calls, so that connection pools and the growing log hide no leak.
-    fn of_cycles(&mut self, steps: Vec<FaultStep>, cycles: u32, options: &TopicOptions) -> FaultPlan {
+    pub(crate) fn of_cycles(
+        &mut self,
+        cycle: &str,
+        cycles: u32,
+        options: &TopicOptions,
+    ) -> Option<FaultPlan> {
+        let steps = self.expand(cycle).or_else(|| self.expand("$leak-cycle"))?;
         self.suite.duration_ns = self.failovers(options.cycle_failovers_max * f64::from(cycles));
         let workload = &mut self.suite.workload;
         workload.clients = workload.clients.min(self.facts.serving(self.suite.system.nodes).len());
         let rate = (options.cycle_calls_per_failover * 1e9 / self.failover_ns.max(1) as f64).ceil();
         workload.rate = Some(workload.rate.map_or(rate, |drawn| drawn.min(rate)));
-        FaultPlan { repeat: cycles, ends_early: true, ..FaultPlan::of_steps(steps) }
+        Some(FaultPlan { repeat: cycles, ends_early: true, ..FaultPlan::of_steps(steps) })
     }
 }

@@ -59,7 +59,7 @@ impl Draft<'_> {
     }
 
     /// Plans an episode without faults, with as many transactions as the store file allows, all on one group of keys at a time.
-    pub(super) fn of_contention(&mut self) -> FaultPlan {
+    pub(crate) fn of_contention(&mut self) -> FaultPlan {
         let (limits, speed) = (self.facts.limits, self.suite.system.speed);
         let workload = &mut self.suite.workload;
         workload.clients = CONTENTION_CLIENTS.min(limits.clients.unwrap_or(usize::MAX));

@@ -10,9 +10,16 @@ use suite::{FaultPlan, FaultStep};
 
 use super::{Draft, action_step, faults};
 use crate::grown::is_audited;
+use crate::leases::LeaseTimes;
 use crate::options::OverlapOptions;
 use crate::overlaps::choice::Layout;
-use crate::overlaps::{Event, INSTALL, RECOVERY, Role, Window};
+use crate::overlaps::{CALLS, Event, INSTALL, MANY_WRITES, Overlap, RECOVERY, Role, Window};
+
+/// An episode with looks has this many times the lowest rate of calls.
+const LOOK_RATE_FACTOR: f64 = 2.0;
+
+/// The texts that a window has for some names of the grammar.
+type Names = Vec<(&'static str, String)>;
 
 impl Draft<'_> {
     /// What the store and `--without` allow, by the verdict of the suite reader.
@@ -39,7 +46,8 @@ impl Draft<'_> {
         events.retain_mut(|event| {
             let steps = self.expand_round(&format!("{}; {}", event.before, event.start), "neighbour", "");
             event.faults.extend(faults(steps.as_deref().unwrap_or_default()).map(|used| used.fault.clone()));
-            steps.is_some() && (event.id != INSTALL || is_audited(self.subject))
+            steps.is_some()
+                && (![INSTALL, MANY_WRITES].contains(&event.id.as_str()) || is_audited(self.subject))
         });
         Layout { events, roles }
     }
@@ -52,19 +60,20 @@ impl Draft<'_> {
             self.await_slow_restart(&mut own);
             steps.extend(own);
         }
-        if windows.first()?.overlap.is_some() {
-            self.draw_quiet_load(options);
-        }
+        windows.first()?;
+        self.draw_quiet_load(windows.iter().any(|window| window.overlap.is_none()), options);
         self.suite.duration_ns = self.failovers(options.window_failovers_max * windows.len() as f64);
         Some(FaultPlan::of_steps(suite::without_idle_heals(steps)))
     }
 
     /// Later writes and snapshots repair a damaged node before anybody looks. So the rate is drawn on a logarithmic scale.
-    fn draw_quiet_load(&mut self, options: &OverlapOptions) {
+    /// Under a high rate, a look would also see the operations of many writes.
+    fn draw_quiet_load(&mut self, has_looks: bool, options: &OverlapOptions) {
         let least =
             options.rate_min.max(options.calls_per_failover_min * 1e9 / self.failover_ns.max(1) as f64);
         if let Some(rate) = self.suite.workload.rate.as_mut().filter(|rate| **rate > least) {
-            *rate = self.random.random_range(least.ln()..rate.ln()).exp().round();
+            let drawn = self.random.random_range(least.ln()..rate.ln()).exp();
+            *rate = if has_looks { rate.min(LOOK_RATE_FACTOR * least) } else { drawn }.round();
         }
     }
 
@@ -74,9 +83,11 @@ impl Draft<'_> {
         options: &OverlapOptions,
     ) -> Option<Vec<FaultStep>> {
         let stage = if activity.id == RECOVERY { Stage::Recovery.word() } else { "any" };
+        // A call could otherwise be held in the place of the action.
+        let pauses_writes = activity.is_action() && overlap.as_ref().is_none_or(|overlap| overlap.is_shared);
         let mut own = vec![
             ("node", role.target().to_owned()),
-            ("before-activity", activity.before.to_owned()),
+            ("before-activity", if pauses_writes { "$before-action" } else { activity.before }.to_owned()),
             ("the-activity", activity.start.clone()),
             ("its-stage", stage.to_owned()),
         ];
@@ -87,47 +98,83 @@ impl Draft<'_> {
                 _ => "",
             };
             own.push(("until-it-ends", end.to_owned()));
+            own.push(("pause-length", "2.4T".to_owned()));
             return self.expand_window("$look", own);
         };
-        let failovers = self.random.random_range(options.hold_failovers.clone());
-        own.extend([
-            ("before-second", overlap.second.before.to_owned()),
-            ("the-second", overlap.second.start.clone()),
-            ("the-hold", self.hold(failovers, options)?),
-            ("until-released", format!("wait: {:.1}T", failovers + options.after_hold_failovers)),
-        ]);
+        let has_actions = activity.is_action() || self.chance(options.every_action_share);
+        let actions = self.allowed_actions().filter(|_| has_actions);
+        let actions =
+            Vec::from_iter(actions.map(|action| format!("{}; wait: 0.2T", action_step(action, "$node"))));
+        own.extend([("pause-length", "0.6T".to_owned()), ("every-action", actions.join("; "))]);
+        let (text, settings) = match overlap.second.id.as_str() {
+            CRASH_AT => ("$crashes", self.crashes(overlap, options)?),
+            _ => ("$window", self.hold(overlap, options)?),
+        };
+        own.extend(settings);
         if *role == Role::Only {
             own.push(("ending", String::new()));
         }
-        let mut steps = self.expand_window("$window", own)?;
+        let mut steps = self.expand_window(text, own)?;
         // The name of a point may have the signs of the grammar, so it cannot be a part of the text.
         for step in &mut steps {
             if let FaultStep::Fault(used) = step
                 && used.fault == CRASH_AT
             {
-                used.settings
-                    .0
-                    .insert("point".to_owned(), Param::List(vec![Param::Text(overlap.point.clone())]));
+                used.settings.0.insert(
+                    "point".to_owned(),
+                    Param::List(overlap.points.iter().cloned().map(Param::Text).collect()),
+                );
             }
         }
         Some(steps)
     }
 
-    /// The settings of a `crash-at` that holds a call for this time, with a drawn ending.
-    fn hold(&mut self, failovers: f64, options: &OverlapOptions) -> Option<String> {
-        let weight = |(effect, weight): &(CrashEffect, f64)| {
-            if self.banned.contains(&timed_fault(*effect)) { 0.0 } else { *weight }
+    /// The names of `$window` for a hold with a drawn length and ending.
+    fn hold(&mut self, overlap: &Overlap, options: &OverlapOptions) -> Option<Names> {
+        let beyond_ttl =
+            self.lease_times.map(LeaseTimes::beyond_ttl).filter(|_| self.chance(options.beyond_ttl_share));
+        let with_second = self.random.random_range(beyond_ttl.unwrap_or(options.hold_failovers.clone()));
+        let is_alone = overlap.second.id == CALLS;
+        let is_delayed = !is_alone && self.chance(options.delayed_share);
+        let delay = if is_delayed { self.random.random_range(options.delay_failovers.clone()) } else { 0.0 };
+        let failovers = delay + with_second;
+        let endings = options
+            .endings
+            .map(|(effect, alone, with_second)| (effect, if is_alone { alone } else { with_second }));
+        let how = match self.draw_effect(&endings)? {
+            CrashEffect::Hold => format!("hold, down: {failovers:.1}T"),
+            CrashEffect::Error => format!("error, hold: {failovers:.1}T"),
+            crash => format!("{}, side: <before|after>, hold: {failovers:.1}T, down: 0.02T", crash.word()),
         };
-        Some(match options.endings.choose_weighted(&mut self.random, weight).ok()?.0 {
-            CrashEffect::Hold => format!("how: hold, down: {failovers:.1}T"),
-            CrashEffect::Error => format!("how: error, hold: {failovers:.1}T"),
-            crash => {
-                format!("how: {}, side: <before|after>, hold: {failovers:.1}T, down: 0.02T", crash.word())
-            }
-        })
+        Some(vec![
+            ("before-second", overlap.second.before.to_owned()),
+            ("until-second", format!("wait: {delay:.1}T")),
+            ("the-second", overlap.second.start.clone()),
+            ("the-hold", format!("skip: {}, how: {how}", overlap.skip)),
+            ("until-released", format!("wait: {:.1}T", with_second + options.after_hold_failovers)),
+        ])
     }
 
-    fn expand_window(&mut self, text: &str, own: Vec<(&'static str, String)>) -> Option<Vec<FaultStep>> {
+    /// The names of `$crashes`. The node crashes once at each of the points.
+    fn crashes(&mut self, overlap: &Overlap, options: &OverlapOptions) -> Option<Names> {
+        let effect = self.draw_effect(&[(CrashEffect::Kill, 2.0), (CrashEffect::PowerFailure, 1.0)])?;
+        let strikes = overlap.points.len();
+        let failovers = (strikes as f64).min(options.crashes_failovers_max);
+        Some(vec![
+            ("the-crashes", format!("skip: {}, how: {}, strikes: {strikes}", overlap.skip, effect.word())),
+            ("until-crashed", format!("after: restart; wait: {:.0}T", failovers - 1.0)),
+        ])
+    }
+
+    /// `None` if all of these effects are left out.
+    fn draw_effect(&mut self, weighted: &[(CrashEffect, f64)]) -> Option<CrashEffect> {
+        let allowed = Vec::from_iter(
+            weighted.iter().filter(|(effect, _)| !self.banned.contains(&timed_fault(*effect))),
+        );
+        Some(allowed.choose_weighted(&mut self.random, |(_, weight)| *weight).ok()?.0)
+    }
+
+    fn expand_window(&mut self, text: &str, own: Names) -> Option<Vec<FaultStep>> {
         let mut own = Vec::from_iter(own.into_iter().map(|(name, text)| (name, vec![text])));
         if !Moment::Leader.is_visible(&self.facts) {
             own.push(("round-start", vec!["wait: write".to_owned()]));
@@ -166,11 +213,12 @@ mod tests {
                 "defragment",
                 "election",
                 "install",
+                "many-writes",
                 "recovery",
                 "take-snapshot"
             ]
         );
-        seen.activities.values_mut().for_each(|points| points.push("write $SYS/<T".to_owned()));
+        seen.activities.values_mut().for_each(|points| points.extend(vec!["write $SYS/<T".to_owned(); 2]));
         let chooser = |this_hunt| WindowChooser {
             options: &options.overlaps,
             layout: &layout,
@@ -184,9 +232,9 @@ mod tests {
         for seed in 0..testkit::quick_or_full(15, 100) {
             let mut windows = chooser(&nothing).looks(0, &mut aims);
             if windows.is_empty() {
-                windows = chooser(&seen).windows(3, &mut aims, &mut random);
+                windows = chooser(&seen).windows(3, None, &mut aims, &mut random);
             }
-            let guide = Guide { windows, ..Guide::default() };
+            let guide = Guide { windows, has_all_workloads: true, ..Guide::default() };
             let episode = episode::draw(&etcd, seed, &guide, options).unwrap().unwrap();
             assert_eq!(
                 episode.text.matches("- crash-at").count(),
@@ -196,6 +244,6 @@ mod tests {
             );
             rates.extend(episode.suite.workload.rate);
         }
-        assert!(rates.iter().any(|rate| *rate < 5.0) && rates.iter().any(|rate| *rate > 10.0), "{rates:?}");
+        assert!(rates.iter().any(|rate| *rate < 6.0) && rates.iter().any(|rate| *rate > 10.0), "{rates:?}");
     }
 }

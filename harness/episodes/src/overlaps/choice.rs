@@ -3,19 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use nemesis::traits::{CRASH_AT, timed_fault};
-use rand::RngExt;
 use rand::seq::IndexedRandom;
 use rand_chacha::ChaCha12Rng;
 use rundir::{CrashEffect, PointName};
 
 use super::ledger::{Ledger, Tries};
-use super::{CALLS, Event, INSTALL, Overlap, Role, Window};
+use super::{CALLS, Event, INSTALL, MANY_WRITES, Overlap, Role, Window};
 use crate::options::OverlapOptions;
 
-/// One in this many episodes of overlaps has no windows.
-pub const SINGLE_POINTS_EVERY: usize = 3;
-/// One in this many of them may look again at the activities that have shown nothing.
-const SECOND_LOOK_EVERY: usize = 15;
+/// The most looks in one episode.
+const LOOKS_MAX: usize = 5;
+/// One in this many episodes with windows may look again at the activities that have shown nothing.
+const SECOND_LOOK_EVERY: usize = 8;
 
 /// The events and the roles that a store allows.
 #[derive(Clone, Debug, Default)]
@@ -53,9 +52,8 @@ impl Layout {
         for activity in &self.events {
             for (name, points) in rows_of(activity, seen, options) {
                 for &role in self.roles.iter().filter(|role| activity.held_at.contains(role)) {
-                    let fits = |second: &&Event| {
-                        second.second_at.contains(&role) && (!second.needs_absence() || activity.is_local())
-                    };
+                    let fits =
+                        |second: &&Event| second.second_at.contains(&role) && second.can_meet(activity);
                     cells.extend(self.events.iter().filter(fits).map(|second| Cell {
                         row: format!("{name} at {}", role.phrase()),
                         role,
@@ -76,12 +74,16 @@ fn rows_of<'a>(
     seen: &'a Ledger,
     options: &OverlapOptions,
 ) -> Vec<(String, Vec<&'a String>)> {
-    let points = Vec::from_iter(seen.activities.get(&activity.id).into_iter().flatten());
+    let of_calls = seen.points_of_calls();
+    let mut points = Vec::from_iter(seen.activities.get(&activity.id).into_iter().flatten());
+    if activity.id == MANY_WRITES {
+        points.retain(|point| !of_calls.contains(point));
+    }
     if activity.id != CALLS {
         return Vec::from_iter((!points.is_empty()).then(|| (activity.id.clone(), points)));
     }
     let mut rows: Vec<(String, Vec<&String>)> = Vec::new();
-    for point in points {
+    for point in of_calls {
         let name = format!("{CALLS} on {}", PointName::of(point).path);
         match rows.iter_mut().find(|(known, _)| *known == name) {
             Some((_, points)) => points.push(point),
@@ -95,6 +97,8 @@ fn rows_of<'a>(
 /// What one hunt has aimed at. That counts at once, because episodes run side by side.
 #[derive(Default)]
 pub struct Aims {
+    /// How many episodes have had windows.
+    episodes: usize,
     looks: BTreeMap<String, u64>,
     cells: Ledger,
 }
@@ -119,27 +123,21 @@ impl WindowChooser<'_> {
         self.banned.iter().all(|name| *name != event.id && !event.faults.contains(name))
     }
 
-    /// The windows of the episode with this turn, with `factor` times their usual number. Without any, it has single crash points.
-    pub fn of_turn(
-        &self,
-        turn: usize,
-        factor: usize,
-        aims: &mut Aims,
-        random: &mut ChaCha12Rng,
-    ) -> Vec<Window> {
+    /// The looks and the windows of the next episode, with `factor` times their usual number. There are none until a look has ended.
+    pub fn next(&self, factor: usize, aims: &mut Aims, random: &mut ChaCha12Rng) -> Vec<Window> {
         let forbids_holds = |fault: &String| fault == CRASH_AT || fault == timed_fault(CrashEffect::Hold);
-        if turn % SINGLE_POINTS_EVERY == 1 || self.banned.iter().any(forbids_holds) {
+        if self.banned.iter().any(forbids_holds) {
             return Vec::new();
         }
-        let mut windows = self.looks(0, aims);
-        if windows.is_empty() && turn.is_multiple_of(SECOND_LOOK_EVERY) {
-            windows = self.looks(1, aims);
+        let mut looks = self.looks(0, aims);
+        if looks.is_empty() && aims.episodes % SECOND_LOOK_EVERY == SECOND_LOOK_EVERY - 1 {
+            looks = self.looks(1, aims);
         }
-        if windows.is_empty() {
-            self.windows(self.options.per_episode * factor, aims, random)
-        } else {
-            windows
-        }
+        let count = (self.options.per_episode * factor).saturating_sub(looks.len());
+        let windows = [self.windows(count, looks.first().map(|look| look.role), aims, random), looks];
+        aims.episodes += usize::from(!windows[0].is_empty());
+        // A window may end the episode, so the looks come first.
+        windows.into_iter().rev().flatten().collect()
     }
 
     /// The looks of one episode, at activities that have had `earlier` looks and have shown nothing.
@@ -151,7 +149,7 @@ impl WindowChooser<'_> {
             self.layout.activities().filter(|activity| self.is_allowed(activity) && is_unseen(activity))
         {
             let looks = aims.looks.entry(activity.id.clone()).or_default();
-            if *looks == earlier && windows.len() < self.options.per_episode {
+            if *looks == earlier && windows.len() < LOOKS_MAX {
                 *looks += 1;
                 windows.push(Window {
                     role: self.layout.roles[0],
@@ -163,8 +161,14 @@ impl WindowChooser<'_> {
         windows
     }
 
-    /// The windows of one episode. They are all for a cluster of one node, or none of them is.
-    pub(crate) fn windows(&self, count: usize, aims: &mut Aims, random: &mut ChaCha12Rng) -> Vec<Window> {
+    /// The windows of one episode. They are all for a cluster of one node, or none of them is, as with a look at this role.
+    pub(crate) fn windows(
+        &self,
+        count: usize,
+        role: Option<Role>,
+        aims: &mut Aims,
+        random: &mut ChaCha12Rng,
+    ) -> Vec<Window> {
         let mut cells = self.layout.cells(self.this_hunt, self.options);
         cells.retain_mut(|cell| {
             cell.points.retain(|point| !self.avoided.contains(*point));
@@ -174,20 +178,17 @@ impl WindowChooser<'_> {
                 && self.is_allowed(cell.second)
                 && !is_dropped
                 && !cell.points.is_empty()
+                && role.is_none_or(|role| role.shares_cluster_with(cell.role))
         });
         let mut windows = Vec::new();
         while windows.len() < count
             && let Ok(cell) = cells.choose_weighted(random, |cell| self.weight(cell, aims))
         {
             aims.cells.count(&cell.row, cell.second.column(), Tries { done: 1, missed: 0 });
-            let overlap = Overlap {
-                row: cell.row.clone(),
-                point: self.point(cell, random),
-                second: cell.second.clone(),
-            };
+            let overlap = self.overlap(cell, random);
             let role = cell.role;
             windows.push(Window { role, activity: cell.activity.clone(), overlap: Some(overlap) });
-            cells.retain(|other| (other.role == Role::Only) == (role == Role::Only));
+            cells.retain(|other| role.shares_cluster_with(other.role));
         }
         windows
     }
@@ -200,30 +201,50 @@ impl WindowChooser<'_> {
             - own.missed as f64 / 2.0;
         let fills = [cell.activity, cell.second].iter().filter(|event| event.id == INSTALL).count();
         let cost = 1.0 + fills as f64 * self.fill_writes as f64 / self.options.fill_writes_per_window;
-        // An activity with many operations of its own needs many tries. One without any is much like the calls.
-        let breadth = match self.own_points(cell).len() {
-            0 if cell.activity.id == CALLS => 1.0,
-            0 => self.options.shared_row_weight,
-            own => (own as f64).sqrt(),
+        let of_second = match cell.second.id.as_str() {
+            // Only in these columns does the operation mostly fail, which it can do in several ways.
+            CALLS | CRASH_AT => self.options.failure_column_weight,
+            second => self.breadth(second).sqrt(),
         };
-        breadth / cost / (1.0 + tried.max(0.0)).powi(self.options.cell_decay)
+        let of_activity = match cell.activity.id.as_str() {
+            CALLS => self.options.calls_row_weight,
+            // Only its own operations tell it from the calls, which have rows already.
+            MANY_WRITES => 1.0,
+            activity => self.breadth(activity),
+        };
+        let of_role = if cell.role == Role::Only { self.options.single_node_factor } else { 1.0 };
+        of_activity * of_role * of_second / cost / (1.0 + tried.max(0.0)).powi(self.options.cell_decay)
     }
 
-    /// The operations of a cell that ordinary calls do not make.
-    fn own_points<'c>(&self, cell: &Cell<'c>) -> Vec<&'c String> {
-        let of_calls = self.this_hunt.activities.get(CALLS).map_or(&[][..], Vec::as_slice);
-        cell.points.iter().copied().filter(|point| !of_calls.contains(point)).collect()
+    /// An activity with many operations of its own needs many tries.
+    fn breadth(&self, activity: &str) -> f64 {
+        let points = self.this_hunt.activities.get(activity).into_iter().flatten();
+        let own = BTreeSet::from_iter(points.filter(|point| !self.is_of_calls(point)));
+        (own.len().max(1) as f64).sqrt()
     }
 
-    /// Mostly an operation that ordinary calls do not make, because a call could otherwise be held in the activity's place.
-    fn point(&self, cell: &Cell<'_>, random: &mut ChaCha12Rng) -> String {
-        let own = self.own_points(cell);
-        let points = if own.is_empty() || !random.random_bool(self.options.own_point_share) {
-            &cell.points
-        } else {
-            &own
+    fn is_of_calls(&self, point: &String) -> bool {
+        self.this_hunt.points_of_calls().contains(&point)
+    }
+
+    /// Draws the operation. It is mostly one that ordinary calls do not make, and mostly an early pass of that.
+    fn overlap(&self, cell: &Cell<'_>, random: &mut ChaCha12Rng) -> Overlap {
+        let numbered = Vec::from_iter(cell.points.iter().enumerate().map(|(at, &point)| Overlap {
+            row: cell.row.clone(),
+            points: vec![point.clone()],
+            skip: cell.points[..at].iter().filter(|earlier| **earlier == point).count(),
+            is_shared: self.is_of_calls(point),
+            second: cell.second.clone(),
+        }));
+        if cell.second.id == CRASH_AT && cell.activity.needs_absence() {
+            let points = BTreeSet::from_iter(cell.points.iter().copied().cloned());
+            return Overlap { points: points.into_iter().collect(), ..numbered[0].clone() };
+        }
+        let weight = |overlap: &Overlap| {
+            let of_sharing = if overlap.is_shared { self.options.shared_point_weight } else { 1.0 };
+            of_sharing / (1 + overlap.skip).pow(2) as f64
         };
-        points[random.random_range(0..points.len())].clone()
+        numbered.choose_weighted(random, weight).expect("a cell has points").clone()
     }
 }
 
@@ -243,7 +264,14 @@ mod tests {
 
     fn seen() -> Ledger {
         let mut seen = Ledger::default();
-        seen.note_points(CALLS, ["write log", "sync log", "write db"].map(str::to_owned));
+        seen.note_points(
+            CALLS,
+            ["write log", "sync log", "write db"]
+                .repeat(2)
+                .into_iter()
+                .chain(["create snap"])
+                .map(str::to_owned),
+        );
         seen.note_points("compact", ["write log", "rename db.tmp"].map(str::to_owned));
         seen
     }
@@ -274,7 +302,7 @@ mod tests {
         assert_eq!(Vec::from_iter(meeting.map(|(row, _)| row)), ["compact at a follower"]);
         let mut all = seen();
         all.add(outline);
-        assert_eq!(all.unseen(), ["catch-up", "election", "install", "recovery"]);
+        assert_eq!(all.unseen(), ["catch-up", "election", "install", "many-writes", "recovery"]);
     }
 
     #[test]
@@ -282,7 +310,7 @@ mod tests {
         let (layout, nothing, seen, mut aims) = (layout(), Ledger::default(), seen(), Aims::default());
         let chooser = chooser(&layout, &nothing, &seen);
         let looks = [0, 0, 1].map(|earlier| chooser.looks(earlier, &mut aims).len());
-        assert_eq!(looks, [4, 0, 4]);
+        assert_eq!(looks, [5, 0, 5]);
     }
 
     #[test]
@@ -296,6 +324,7 @@ mod tests {
         }
         let windows = chooser(&layout, &earlier, &seen).windows(
             6,
+            None,
             &mut Aims::default(),
             &mut ChaCha12Rng::seed_from_u64(1),
         );

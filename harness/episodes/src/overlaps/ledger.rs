@@ -4,13 +4,15 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
+use super::CALLS;
+
 /// A cell that has failed to work this often, and has never worked, is dropped.
 const MISSES_MAX: u64 = 2;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Ledger {
-    /// The file operations of each activity, in the order in which a node first made them.
+    /// The file operations of each activity, in the order in which a node made them. Each is listed for its first few passes.
     pub activities: BTreeMap<String, Vec<String>>,
     /// By row, and then by the second event.
     pub cells: BTreeMap<String, BTreeMap<String, Tries>>,
@@ -50,8 +52,11 @@ impl Ledger {
 
     pub(super) fn note_points(&mut self, activity: &str, points: impl IntoIterator<Item = String>) {
         let known = self.activities.entry(activity.to_owned()).or_default();
+        let mut passes: BTreeMap<String, usize> = BTreeMap::new();
         for point in points {
-            if !known.contains(&point) {
+            let number = passes.entry(point.clone()).or_default();
+            *number += 1;
+            if known.iter().filter(|other| **other == point).count() < *number {
                 known.push(point);
             }
         }
@@ -72,6 +77,21 @@ impl Ledger {
     pub fn share(&self) -> (usize, usize) {
         let cells = || self.cells.values().flat_map(BTreeMap::values).filter(|tries| !tries.is_dropped());
         (cells().filter(|tries| tries.done > 0).count(), cells().count())
+    }
+
+    /// The operations that ordinary calls make again and again. One that a look has seen only once, such as that of a snapshot, came by chance.
+    pub(super) fn points_of_calls(&self) -> Vec<&String> {
+        let passes = self.activities.get(CALLS).map_or(&[][..], Vec::as_slice);
+        let is_second_pass = |(at, point): &(usize, &String)| {
+            passes[..*at].iter().filter(|earlier| earlier == point).count() == 1
+        };
+        passes.iter().enumerate().filter(is_second_pass).map(|(_, point)| point).collect()
+    }
+
+    /// Whether each cell has had this many tries.
+    pub fn has_had_tries(&self, count: u64) -> bool {
+        let mut cells = self.cells.values().flat_map(BTreeMap::values).peekable();
+        cells.peek().is_some() && cells.all(|tries| tries.done.saturating_add(tries.missed) >= count)
     }
 
     /// The activities in which no node was seen to change a file. They have no rows.

@@ -8,10 +8,14 @@ pub mod choice;
 pub mod ledger;
 pub mod observed;
 
+use nemesis::traits::CRASH_AT;
+
 /// The activity of ordinary calls, which has a row for each file.
 pub(crate) const CALLS: &str = "calls";
 /// The column in which only the calls go on.
 const NOTHING: &str = "nothing";
+/// A few hundred writes at once. Its row has what the store does only now and then, such as its own snapshots.
+pub(crate) const MANY_WRITES: &str = "many-writes";
 pub const INSTALL: &str = "install";
 pub(crate) const RECOVERY: &str = "recovery";
 
@@ -33,6 +37,10 @@ impl Role {
             Self::Unknown => "a node",
             Self::Only => "the only node",
         }
+    }
+
+    fn shares_cluster_with(self, other: Self) -> bool {
+        (self == Self::Only) == (other == Self::Only)
     }
 
     /// The target that means such a node, after a wait for the leader.
@@ -66,15 +74,19 @@ impl Event {
         const WITH_PEERS: &[Role] = &[Leader, Follower, Unknown];
         const KNOWN: &[Role] = &[Leader, Follower];
         const LAGGING: &[Role] = &[Follower, Unknown];
-        let rows: [(&str, &str, &[Role], &[Role]); 8] = [
+        let rows: [(&str, &str, &[Role], &[Role]); 10] = [
             (CALLS, "", ANY, ANY),
+            (MANY_WRITES, "", ANY, &[]),
             ("election", "", &[Follower], KNOWN),
             ("catch-up", "$short-absence", LAGGING, LAGGING),
             (INSTALL, "$absence-beyond-log", LAGGING, LAGGING),
-            (RECOVERY, "", ANY, ANY),
+            // As a second event, it would only end the hold with a kill.
+            (RECOVERY, "", ANY, &[]),
             ("peer-loss", "", &[], WITH_PEERS),
             ("reset", "", &[], WITH_PEERS),
             ("transfer", "", &[], KNOWN),
+            // No call is held in this column. The node crashes at the operations instead.
+            (CRASH_AT, "", &[], ANY),
         ];
         let event = |(id, before, held_at, second_at): (&str, _, _, _)| Self {
             id: id.to_owned(),
@@ -100,17 +112,26 @@ impl Event {
         }
     }
 
+    /// Whether it can be the second event of this activity.
+    fn can_meet(&self, activity: &Self) -> bool {
+        match self.id.as_str() {
+            // The episodes with single crash points reach the other activities, and much more cheaply.
+            CRASH_AT => activity.is_action() || activity.needs_absence(),
+            _ => !self.needs_absence() || activity.is_action(),
+        }
+    }
+
     fn column(&self) -> &str {
         if self.id == CALLS { NOTHING } else { &self.id }
     }
 
     /// Whether its node is cut off until it starts.
-    fn needs_absence(&self) -> bool {
+    pub(crate) fn needs_absence(&self) -> bool {
         !self.before.is_empty()
     }
 
-    /// Whether it reaches a node that is cut off. A recovery ends with a catch-up anyway.
-    fn is_local(&self) -> bool {
+    /// Only an action reaches a node that is cut off.
+    pub(crate) fn is_action(&self) -> bool {
         self.faults.first() == Some(&self.id)
     }
 }
@@ -128,7 +149,11 @@ pub struct Window {
 pub struct Overlap {
     /// The name of its row in the ledger.
     pub row: String,
-    /// The operation to hold.
-    pub point: String,
+    /// The operation to hold, and how many passes of it come before that one in the activity.
+    /// An activity that goes on after a crash has all its operations here, if the column is that of the crashes.
+    pub points: Vec<String>,
+    pub skip: usize,
+    /// Whether ordinary calls make that operation too.
+    pub is_shared: bool,
     pub second: Event,
 }

@@ -3,6 +3,7 @@
 //! Invariant: each window has one `crash-at`, and the faults of its second event are those between `after: held` and the end of that.
 
 use events::moment::Moment;
+use nemesis::settings;
 use nemesis::traits::CRASH_AT;
 use rundir::{CrashEffect, FaultSpan, Nanos, RunRecord};
 use runs::workers::Run;
@@ -15,6 +16,8 @@ use super::{INSTALL, Window};
 /// The numbers that the faults of a window have in the plan.
 struct Faults {
     hold: u64,
+    /// How long the call is held.
+    length: Nanos,
     second: Vec<u64>,
 }
 
@@ -23,7 +26,10 @@ fn faults_of_windows(plan: &FaultPlan) -> Vec<Faults> {
     for step in plan.all_steps() {
         match (step, windows.last_mut()) {
             (FaultStep::Fault(used), _) if used.fault == CRASH_AT => {
-                windows.push(Faults { hold: id, second: Vec::new() })
+                let time =
+                    |name| settings::duration(&used.settings, name).ok().filter(|time| !time.is_zero());
+                let length = time("hold").or_else(|| time("down")).unwrap_or_default().as_nanos() as Nanos;
+                windows.push(Faults { hold: id, length, second: Vec::new() })
             }
             (FaultStep::Fault(_), Some(window)) if is_held => window.second.push(id),
             (FaultStep::After(Moment::Held), _) => is_held = true,
@@ -63,14 +69,21 @@ fn ledger(windows: &[Window], plan: &FaultPlan, record: &RunRecord, spans: &[Fau
             continue;
         };
         let hold = record.strikes.iter().find(|hit| hit.how == CrashEffect::Hold && time.contains(&hit.at));
-        let is_done = hold.is_some_and(|hold| {
-            let has_installed =
-                record.moment_times.iter().any(|seen| seen.moment == Moment::Install && seen.at > hold.at);
-            faults.second.iter().all(|id| span(*id).is_some_and(FaultSpan::was_injected))
-                && (overlap.second.id != INSTALL
-                    || has_installed
-                    || !record.moments.contains_key(Moment::Install.name()))
-        });
+        let has_crashed =
+            overlap.second.id == CRASH_AT && record.strikes.iter().any(|hit| time.contains(&hit.at));
+        let is_done = has_crashed
+            || hold.is_some_and(|hold| {
+                let has_installed = record
+                    .moment_times
+                    .iter()
+                    .any(|seen| seen.moment == Moment::Install && seen.at > hold.at);
+                let is_in_time =
+                    |second: &FaultSpan| second.was_injected() && second.start < hold.at + faults.length;
+                faults.second.iter().all(|id| span(*id).is_some_and(is_in_time))
+                    && (overlap.second.id != INSTALL
+                        || has_installed
+                        || !record.moments.contains_key(Moment::Install.name()))
+            });
         if is_done || record.healed_at().is_some_and(|healed| !time.contains(&healed)) {
             let tries = Tries { done: is_done.into(), missed: (!is_done).into() };
             ledger.count(&overlap.row, overlap.second.column(), tries);

@@ -16,6 +16,13 @@ use crate::value_sizes::ValueRange;
 /// A cluster that begins with this many keys has "thousands".
 const MANY_KEYS_MIN: u64 = 1000;
 
+/// Whether an episode has tested one of its workloads. Of several, one may have had too few calls for its checks.
+fn has_verdict(kind: &str, suite: &Suite, exercised: &Exercised) -> bool {
+    let is_judged = |check: &&str| exercised.checks.contains_key(*check);
+    suite.workload.also.is_empty()
+        || workloads::find(kind).is_some_and(|kind| kind.checks.iter().any(is_judged))
+}
+
 impl Scope {
     /// Adds an episode that has passed, with the proof that it has tested something.
     pub fn add_pass(&mut self, suite: &Suite, exercised: &Exercised, _: &Covered) {
@@ -53,7 +60,9 @@ impl Scope {
     }
 
     fn add_episode(&mut self, suite: &Suite, exercised: &Exercised) {
-        self.count(Topic::Workloads, &suite.workload.kind, 1);
+        for kind in suite.workload.kinds().filter(|kind| has_verdict(kind, suite, exercised)) {
+            self.count(Topic::Workloads, kind, 1);
+        }
         self.count(Topic::Clusters, &counted(suite.system.nodes.into(), "nodes"), 1);
         self.add_faults(suite, exercised);
         let is_strict =

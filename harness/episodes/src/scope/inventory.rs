@@ -157,7 +157,8 @@ impl Scope {
         if offer.faults.iter().any(|fault| fault == READ_ERROR) {
             self.count(Topic::Faults, READ_ERROR, 0);
         }
-        if subject.can_remove_a_member_for_good() && offer.faults.iter().any(|fault| fault == "remove-member")
+        if crate::topic::can_remove_a_member_for_good(subject)
+            && offer.faults.iter().any(|fault| fault == "remove-member")
         {
             self.count(Topic::Data, super::FEWER_MEMBERS, 0);
         }

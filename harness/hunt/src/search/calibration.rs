@@ -36,7 +36,7 @@ pub(super) struct Measurements {
     /// The failover times that runs have shown, in ascending order.
     pub(super) samples_ns: Vec<u64>,
     pub(super) has_warned_of_time: bool,
-    /// Whether runs are still finding out how many writes a snapshot takes.
+    /// Whether runs are still looking for a first way to make a node need a snapshot.
     pub(super) is_measuring_snapshots: bool,
     /// What the next hunt may reuse.
     pub(super) record: Calibration,

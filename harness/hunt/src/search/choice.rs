@@ -7,13 +7,13 @@ use episodes::episode::Guide;
 use episodes::fault_patterns;
 use episodes::grown::Start;
 use episodes::method::Method;
-use episodes::overlaps::choice::{Aims, SINGLE_POINTS_EVERY, WindowChooser};
+use episodes::overlaps::choice::{Aims, WindowChooser};
 use episodes::overlaps::{INSTALL, Role, Window};
 use episodes::situations::PairCounts;
 use episodes::situations::choice::PairChooser;
 use episodes::strategy::Strategy;
-use episodes::subject::is_of_transactions;
-use episodes::topic::EpisodeTopic;
+use episodes::subject::{FaultSource, Subject};
+use episodes::topic::{EpisodeTopic, PATTERNS, SITUATIONS, Turns};
 use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha12Rng;
 use rundir::Stage;
@@ -25,16 +25,23 @@ use crate::steering;
 const GUIDE_SEED: u64 = 0x67_7569_6465;
 /// One in this many episodes with a fault pattern has racing clients. More would leave less processor time for other clusters.
 const RACING_CLIENTS_EVERY: usize = 4;
-/// One in this many episodes with crash points has a cluster of one node, if the store file allows that.
+/// One in this many episodes with crash points or with rounds has a cluster of one node, if the store file allows that.
 const SINGLE_NODE_EVERY: usize = 8;
-/// One in this many episodes of transactions without faults has the workload `bank`, if the store can take it.
-const BANK_EVERY: usize = 5;
+/// One in this many episodes begins with a grown cluster.
+const GROWN_EVERY: u64 = 6;
+
+fn has_single_node(subject: &Subject, number: usize) -> bool {
+    subject.allows_single_node && number % SINGLE_NODE_EVERY == 1
+}
 
 /// The choices so far.
 #[derive(Default)]
 pub(super) struct Choices {
     /// How many episodes each strategy has begun.
     begun: BTreeMap<Strategy, usize>,
+    topics: Turns,
+    /// How many episodes have begun with a grown cluster.
+    grown: u64,
     has_sized_values: bool,
     /// How many rounds have aimed at each pair.
     aimed_pairs: PairCounts,
@@ -80,102 +87,81 @@ impl Hunt<'_> {
         drop(state);
         let mut guide = Guide { banned, avoided: avoided.workloads, ..Guide::default() };
         match strategy {
-            Strategy::Rounds => {
-                // The first kind of workload is the usual one, and needs no introduction.
-                if turn > 0 {
-                    guide.workload = subject.workload_kinds().into_iter().nth(turn).map(str::to_owned);
-                }
-                self.add_rounds(&mut guide, random);
+            Strategy::Requested if subject.faults != FaultSource::Patterns => {
+                self.add_pattern(&mut guide, turn)
             }
-            Strategy::Overlaps => {
-                guide.windows = self.windows(&guide, &avoided.points, turn, random);
-                guide.has_single_node = match guide.windows.first() {
-                    Some(window) => window.role == Role::Only,
-                    None => {
-                        subject.allows_single_node && (turn / SINGLE_POINTS_EVERY) % SINGLE_NODE_EVERY == 1
-                    }
-                };
-                if guide.windows.is_empty() {
-                    guide.crash_points = Some(self.crash_points(&guide, &avoided.points, random)?);
+            Strategy::Windows => {
+                guide.windows = self.windows(&guide, &avoided.points, random);
+                let first = guide.windows.first()?;
+                (guide.has_all_workloads, guide.has_single_node) = (true, first.role == Role::Only);
+                // A look at a grown cluster would see operations that a new one never makes.
+                if first.overlap.is_some() {
+                    self.add_start(&mut guide);
                 }
             }
-            Strategy::Patterns => {
-                // The parts of a hunt begin at evenly spaced patterns.
-                let part = self.search.part;
-                let first = fault_patterns::turns_of_a_round() * (part.index() - 1) / part.count();
-                guide.pattern_turn = Some(self.search.seed.wrapping_add(first + turn as u64));
-                guide.tried_pairs = self.state().coverage.tried_pairs(options.misses_max);
-                // One early episode has values of all sizes. The others get them by chance.
-                guide.has_sized_values =
-                    subject.value_range != Default::default() && !self.choices.borrow().has_sized_values;
-                guide.has_racing_clients = !guide.has_sized_values && turn % RACING_CLIENTS_EVERY == 1;
+            Strategy::SinglePoints => {
+                // A strategy that declines must not use up the turn of a grown cluster.
+                self.crash_points(&guide, &avoided.points, random)?;
+                (guide.has_all_workloads, guide.has_single_node) =
+                    (random.random(), has_single_node(&subject, turn));
+                self.add_start(&mut guide);
+                guide.crash_points = self.crash_points(&guide, &avoided.points, random);
             }
-            Strategy::GrownClusters => {
-                guide.start = Start::grown(turn, &self.state().reuse, &subject)?;
-                match random.random_range(0..5) {
-                    0 | 1 => guide.crash_points = self.crash_points(&guide, &avoided.points, random),
-                    2 | 3 => self.add_rounds(&mut guide, random),
-                    _ => guide.topic = Some(EpisodeTopic::Restarts),
-                }
-            }
-            // With too little filler, its episodes would be wasted. It catches up on its share afterwards.
-            Strategy::Snapshots if self.measured().is_measuring_snapshots => return None,
             Strategy::Leaks => {
-                let topic =
-                    EpisodeTopic::from_leak_check(turn, &subject, self.time_for_faults(), &options.topics);
-                guide.topic = Some(topic?);
+                let (topic, cycles) =
+                    EpisodeTopic::of_leak_check(turn, &subject, self.time_for_faults(), &options.topics)?;
+                (guide.topic, guide.cycles) = (Some(topic), cycles);
             }
-            _ => {
-                self.add_topic(&mut guide, &EpisodeTopic::topics(strategy, &subject), turn, &avoided.points)?
-            }
+            _ => self.add_topic(&mut guide, strategy, random)?,
         }
         Some(guide)
     }
 
     /// Adds the topic whose turn it is. `None` if there is none.
-    fn add_topic(
-        &self,
-        guide: &mut Guide,
-        topics: &[EpisodeTopic],
-        turn: usize,
-        avoided: &BTreeSet<String>,
-    ) -> Option<()> {
-        let topic = topics[turn.checked_rem(topics.len())?];
-        guide.topic = Some(topic);
-        guide.has_single_node = topic == EpisodeTopic::SingleNode;
-        if topic == EpisodeTopic::Contention {
-            let subject = self.subject();
-            let bases = Vec::from_iter(subject.bases.iter().filter(|base| is_of_transactions(base)));
-            // Lists show every anomaly that a bank does, apart from those of a read of many rows.
-            let base = if turn % BANK_EVERY == BANK_EVERY - 1 { bases.last() } else { bases.first() };
-            guide.workload = base.map(|base| base.workload.kind.clone());
-        }
-        // A store has separate code to log and to restore each kind of data, so the workloads take turns.
-        let own_turn = topics.iter().cycle().take(turn).filter(|earlier| **earlier == topic).count();
+    fn add_topic(&self, guide: &mut Guide, strategy: Strategy, random: &mut ChaCha12Rng) -> Option<()> {
         let subject = self.subject();
-        let kinds = subject.workload_kinds().into_iter().map(str::to_owned);
-        match topic {
-            EpisodeTopic::LongAbsence => guide.workload = kinds.rev().cycle().nth(own_turn),
-            EpisodeTopic::MixedVersions => guide.workload = kinds.cycle().nth(own_turn),
-            _ => {}
+        let (topic, number) = self.choices.borrow_mut().topics.next(strategy, &subject)?;
+        guide.topic = Some(topic);
+        guide.workload = (topic.workload)(&subject, number).map(str::to_owned);
+        if *topic == PATTERNS {
+            self.add_pattern(guide, number);
         }
-        if !avoided.is_empty() {
-            let state = self.state();
-            let known = state.coverage.known_points().map(|(name, _)| name);
-            let points = Vec::from_iter(known.filter(|name| !avoided.contains(*name)).cloned());
-            guide.points_without_findings = (!points.is_empty()).then_some(points);
+        let has_usual_load = guide.workload.is_none() && !guide.has_sized_values && !guide.has_racing_clients;
+        // The first episodes of rounds introduce the workloads.
+        guide.has_single_node = *topic == SITUATIONS && has_usual_load && has_single_node(&subject, number);
+        if strategy == Strategy::Rounds && has_usual_load {
+            guide.has_all_workloads = random.random();
+            self.add_start(guide);
+        }
+        if *topic == SITUATIONS {
+            self.add_rounds(guide, random);
         }
         Some(())
     }
 
-    /// The windows of the episode with this turn. Without any, it injects many faults at single points instead.
-    fn windows(
-        &self,
-        guide: &Guide,
-        avoided: &BTreeSet<String>,
-        turn: usize,
-        random: &mut ChaCha12Rng,
-    ) -> Vec<Window> {
+    fn add_pattern(&self, guide: &mut Guide, number: usize) {
+        // The parts of a hunt begin at evenly spaced patterns.
+        let part = self.search.part;
+        let first = fault_patterns::turns_of_a_round() * (part.index() - 1) / part.count();
+        guide.pattern_turn = Some(self.search.seed.wrapping_add(first + number as u64));
+        guide.tried_pairs = self.state().coverage.tried_pairs(self.search.options.misses_max);
+        // One early episode has values of all sizes. The others get them by chance.
+        guide.has_sized_values =
+            self.subject().value_range != Default::default() && !self.choices.borrow().has_sized_values;
+        guide.has_racing_clients = !guide.has_sized_values && number % RACING_CLIENTS_EVERY == 1;
+    }
+
+    /// Lets the episode begin with a grown cluster, if it is the turn of one.
+    fn add_start(&self, guide: &mut Guide) {
+        let mut choices = self.choices.borrow_mut();
+        if !guide.has_single_node && choices.episodes() >= GROWN_EVERY * choices.grown + GROWN_EVERY - 1 {
+            guide.start = Start::grown(choices.grown as usize, &self.state().reuse, &self.subject())
+                .unwrap_or_default();
+            choices.grown += 1;
+        }
+    }
+
+    fn windows(&self, guide: &Guide, avoided: &BTreeSet<String>, random: &mut ChaCha12Rng) -> Vec<Window> {
         let (subject, options, state) = (self.subject(), self.search.options, self.state());
         let mut banned = guide.banned.clone();
         // With too little filler, its windows would be wasted.
@@ -187,10 +173,10 @@ impl Hunt<'_> {
             this_hunt: &state.summary.coverage.overlaps,
             banned: &banned,
             avoided,
-            fill_writes: subject.snapshot_writes.unwrap_or(0),
+            fill_writes: subject.snapshot_writes_with_restart.or(subject.snapshot_writes).unwrap_or(0),
         };
         let factor = if subject.starts_slowly() { options.episode.slow_start_factor as usize } else { 1 };
-        chooser.of_turn(turn, factor, &mut self.choices.borrow_mut().aimed_windows, random)
+        chooser.next(factor, &mut self.choices.borrow_mut().aimed_windows, random)
     }
 
     fn crash_points(
@@ -225,7 +211,11 @@ impl Hunt<'_> {
             all_hunts: &state.coverage.situations,
             this_hunt: &state.summary.coverage.situations,
             banned: &guide.banned,
-            nodes_max: if let Start::Saved(saved) = &guide.start { saved.nodes } else { largest },
+            nodes_max: match &guide.start {
+                Start::Saved(saved) => saved.nodes,
+                _ if guide.has_single_node => 1,
+                _ => largest,
+            },
         };
         // The restart of all nodes takes the place of one round.
         let count = match guide.workload {

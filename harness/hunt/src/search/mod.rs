@@ -299,13 +299,8 @@ impl<'a> Hunt<'a> {
     fn snapshot(&self) -> Summary {
         let (calibration, state) = (self.calibration(), self.state());
         let (earlier, observations) = state.retests.conclude(&state.occurrences, self.search.keep_going);
-        let spent = self.workers.spent(Duration::ZERO);
         let mut summary = Summary {
             seconds: self.workers.now().as_secs_f64(),
-            worker_seconds: spent
-                .iter()
-                .map(|(strategy, time)| (strategy.id().to_owned(), time.as_secs_f64().ceil() as u64))
-                .collect(),
             fingerprint: Some(state.retests.store().to_owned()),
             started: Some(state.retests.started),
             kept_suites: self.search.tally(&state.retests),
@@ -314,6 +309,10 @@ impl<'a> Hunt<'a> {
             left_out: state.summary.scope.ruled_out().faults_left_out(),
             ..state.summary.clone()
         };
+        for (strategy, time) in self.workers.spent(Duration::ZERO) {
+            *summary.worker_seconds.entry(strategy.id().to_owned()).or_default() +=
+                time.as_secs_f64().ceil() as u64;
+        }
         summary.coverage.calibration = calibration;
         // Every episode is then a run of the finding's suite. A hunt that stops at its first failure would overrate that.
         let is_rated_by_episodes =

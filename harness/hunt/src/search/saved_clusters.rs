@@ -32,7 +32,7 @@ impl Hunt<'_> {
             let trial = grown::trial_of(&plan.suite, &saved, &self.search.options.audit);
             let Episode { suite, text } = Episode::new(&trial, self.search.subject)?;
             let job = Job::new(run_pool::plan(suite, plan.seed)?, text);
-            let trial = self.measure(Strategy::GrownClusters, job).await?;
+            let trial = self.measure(Strategy::Calibration, job).await?;
             let Some(Run { judged, .. }) = &trial.filter(|trial| !trial.status.is_stopped()) else {
                 return Ok(());
             };

@@ -14,8 +14,8 @@
 //! is any work. That strategy falls further behind, and catches up when it has work: a finding in the eighth minute gets the time
 //! that no finding needed before.
 //!
-//! For example, rounds have had 40 s with a share of 20, and patterns 12 s with a share of 12. That is 2 s and 1 s for each unit of
-//! their shares, so the next worker gets a pattern.
+//! For example, rounds have had 76 s with a share of 38, and windows 45 s with a share of 45. That is 2 s and 1 s for each unit of
+//! their shares, so the next worker gets an episode of windows.
 //!
 //! # Tasks
 //!
@@ -32,6 +32,7 @@
 use std::pin::Pin;
 use std::time::Duration;
 
+use episodes::overlaps::ledger::Ledger;
 use episodes::strategy::Strategy::{self, *};
 use episodes::subject::{FaultSource, Subject};
 use runs::workers::task;
@@ -40,25 +41,14 @@ use util::exit::Failure;
 use super::Hunt;
 
 /// All strategies. Of those that are equally far behind, the first one is served.
-const STRATEGIES: [Strategy; 13] = [
-    Calibration,
-    Retests,
-    Findings,
-    Requested,
-    Transactions,
-    Rounds,
-    Overlaps,
-    Patterns,
-    Snapshots,
-    NewLeaders,
-    GrownClusters,
-    Operations,
-    Leaks,
-];
+const STRATEGIES: [Strategy; 9] =
+    [Calibration, Retests, Findings, Requested, Transactions, Rounds, Windows, SinglePoints, Leaks];
+/// The windows lose half of their share once each cell of their table has had this many tries.
+const TRIES_OF_A_CELL: u64 = 2;
 
 /// The share of a strategy. Those of a default search of a store file add up to 100. `docs/internals/search.md` has the commands that
 /// count the bugs which each finds.
-fn share(strategy: Strategy, subject: &Subject) -> f64 {
+fn share(strategy: Strategy, subject: &Subject, table: &Ledger) -> f64 {
     match strategy {
         // It has a handful of runs, and the search depends on them.
         Calibration => f64::INFINITY,
@@ -67,7 +57,7 @@ fn share(strategy: Strategy, subject: &Subject) -> f64 {
         // A fifth of the time. A hunt without `--keep-going` has no other work once it has a finding.
         Findings => 25.0,
         // A suite brings its own faults.
-        Patterns if subject.faults != FaultSource::Patterns => 100.0,
+        Requested if subject.faults != FaultSource::Patterns => 100.0,
         _ if subject.faults != FaultSource::Patterns => 0.0,
         // An upgrade that only the store file names gets a fifth of the time.
         Requested if subject.with.is_empty() && !subject.upgrades() => 25.0,
@@ -78,16 +68,12 @@ fn share(strategy: Strategy, subject: &Subject) -> f64 {
         // A store with transactions gets this on top of the others.
         Transactions if subject.has_transactions() => 50.0,
         Transactions => 0.0,
-        // The bundled node has failpoints and faults on single messages, which only the patterns use.
-        Overlaps if subject.has_failpoints() => 11.0,
-        Patterns if subject.has_failpoints() => 21.0,
-        Overlaps => 54.0,
-        Rounds => 14.0,
-        Snapshots => 9.0,
-        Patterns => 8.0,
-        Operations => 7.0,
-        NewLeaders => 6.0,
-        GrownClusters => 2.0,
+        // The bundled node has failpoints and faults on single messages, which only the patterns of `rounds` use.
+        Windows | SinglePoints if subject.has_failpoints() => 5.0,
+        Windows if table.has_had_tries(TRIES_OF_A_CELL) => 22.0,
+        Windows => 45.0,
+        SinglePoints => 17.0,
+        Rounds => 38.0,
     }
 }
 
@@ -143,12 +129,12 @@ impl<'h, 'a> Scheduler<'h, 'a> {
         }
         let (subject, usual_run) = (self.hunt.subject(), self.hunt.usual_episode());
         // A run that has just begun counts as a usual one. Otherwise one strategy would get all workers that are free at once.
-        let spent = self.hunt.workers.spent(usual_run);
+        let (spent, state) = (self.hunt.workers.spent(usual_run), self.hunt.state());
         // Half of the next run counts too. Otherwise each small share would get a run before any large one gets its second.
         let seconds =
             |strategy| (*spent.get(&strategy).unwrap_or(&Duration::ZERO) + usual_run / 2).as_secs_f64();
         // A strategy without a share begins no episode. It comes first, because a task that waits for it would starve otherwise.
-        let served = |strategy: &Strategy| match share(*strategy, &subject) {
+        let served = |strategy: &Strategy| match share(*strategy, &subject, &state.coverage.overlaps) {
             0.0 => 0.0,
             share => seconds(*strategy) / share,
         };
@@ -162,7 +148,7 @@ impl<'h, 'a> Scheduler<'h, 'a> {
         let hunt = self.hunt;
         hunt.workers.offer(strategy, || {
             self.poll();
-            let has_share = share(strategy, &hunt.subject()) > 0.0;
+            let has_share = share(strategy, &hunt.subject(), &hunt.state().coverage.overlaps) > 0.0;
             if !has_share || !hunt.workers.is_offered(strategy) {
                 return;
             }

@@ -2,17 +2,19 @@
 //!
 //! The amounts grow by a factor of four, and the large ones get runs of their own, because their writes take most of the time.
 
+use episodes::calibration::writes_before_install;
 use episodes::episode::{self, Episode};
 use episodes::strategy::Strategy;
-use events::moment::Moment;
-use rundir::{RunRecord, WritesRecord};
+use rundir::WritesRecord;
 use runs::workers::{Job, task};
 use util::exit::Failure;
 
 use super::Hunt;
 
-/// The filler of each absence, run by run. The last one exceeds the 10,240 entries that hashicorp/raft keeps by default.
-const AMOUNTS: [&[u64]; 3] = [&[100, 400, 1600], &[6400], &[12_800]];
+/// The filler of each absence, run by run, and whether the peers restart after it.
+/// The last one exceeds the 10,240 entries that hashicorp/raft keeps by default.
+const PROBES: [(&[u64], bool); 4] =
+    [(&[100, 400, 1600], false), (&[400], true), (&[6400], false), (&[12_800], false)];
 
 impl Hunt<'_> {
     pub(super) async fn measure_snapshot_writes(&self) -> Result<(), Failure> {
@@ -20,8 +22,9 @@ impl Hunt<'_> {
         if !self.has_begun.get() || !self.subject().can_measure_snapshot_writes() {
             return Ok(());
         }
-        if let Some(writes) = self.earlier_calibration().and_then(|earlier| earlier.snapshot_writes) {
-            self.use_snapshot_writes(writes);
+        if let Some(earlier) = self.earlier_calibration().filter(|earlier| earlier.snapshot_writes.is_some())
+        {
+            self.use_snapshot_writes(earlier.snapshot_writes, earlier.snapshot_writes_with_restart);
             return Ok(());
         }
         self.measured().is_measuring_snapshots = true;
@@ -31,9 +34,9 @@ impl Hunt<'_> {
     }
 
     async fn probe_snapshots(&self) -> Result<(), Failure> {
-        for amounts in AMOUNTS {
+        for (amounts, restarts_peers) in PROBES {
             let subject = self.subject();
-            let Some(suite) = episode::snapshot_probe(&subject, amounts) else { break };
+            let Some(suite) = episode::snapshot_probe(&subject, amounts, restarts_peers) else { continue };
             if !self.has_room_for_extras() {
                 break;
             }
@@ -41,9 +44,13 @@ impl Hunt<'_> {
             let Some(run) = self.measure(Strategy::Calibration, Job::new(plan, text)).await? else { break };
             self.take_measurement(&run).await?;
             let Some(record) = &run.record else { break };
-            if let Some(writes) = writes_before_install(record) {
-                self.use_snapshot_writes(writes);
-                break;
+            match writes_before_install(record) {
+                Some(writes) if restarts_peers => self.use_snapshot_writes(None, Some(writes)),
+                Some(writes) => {
+                    self.use_snapshot_writes(Some(writes), subject.snapshot_writes_with_restart);
+                    break;
+                }
+                None => {}
             }
             // A store that is too slow for this filler would not take a larger one in time either.
             if record.writes.len() < amounts.len() || !record.writes.iter().all(WritesRecord::is_complete) {
@@ -53,46 +60,13 @@ impl Hunt<'_> {
         Ok(())
     }
 
-    fn use_snapshot_writes(&self, writes: u64) {
-        self.measured().record.snapshot_writes = Some(writes);
-        self.change_subject(|subject| subject.snapshot_writes = Some(writes));
-    }
-}
-
-/// The size of the last fill that began before the first snapshot was installed.
-fn writes_before_install(record: &RunRecord) -> Option<u64> {
-    let first_fill = record.writes.first()?.at;
-    let mut moments = record.moment_times.iter();
-    let install = moments.find(|seen| seen.moment == Moment::Install && seen.at > first_fill)?;
-    let fill = record.writes.iter().rfind(|fill| fill.at < install.at)?;
-    Some(fill.step.writes().min(fill.acknowledged))
-}
-
-#[cfg(test)]
-mod tests {
-    use rundir::MomentRecord;
-    use suite::WritesStep;
-
-    use super::*;
-
-    #[test]
-    fn the_amount_is_that_of_the_absence_which_ended_with_a_snapshot() {
-        let fill = |(at, writes)| WritesRecord {
-            acknowledged: writes,
-            ..WritesRecord::new(WritesStep::Fill { writes, within_ns: 1 }, at, None)
-        };
-        let amount = |installs: &[u64]| {
-            let install = |at: &u64| MomentRecord {
-                moment: Moment::Install,
-                node: serde_json::from_str("2").unwrap(),
-                at: *at,
-            };
-            writes_before_install(&RunRecord {
-                writes: [(10, 100), (20, 400), (30, 1600)].map(fill).to_vec(),
-                moment_times: installs.iter().map(install).collect(),
-                ..RunRecord::empty()
-            })
-        };
-        assert_eq!([amount(&[]), amount(&[5]), amount(&[5, 25, 35])], [None, None, Some(400)]);
+    fn use_snapshot_writes(&self, writes: Option<u64>, with_restart: Option<u64>) {
+        let measured = &mut self.measured();
+        measured.is_measuring_snapshots = false;
+        (measured.record.snapshot_writes, measured.record.snapshot_writes_with_restart) =
+            (writes, with_restart);
+        self.change_subject(|subject| {
+            (subject.snapshot_writes, subject.snapshot_writes_with_restart) = (writes, with_restart)
+        });
     }
 }

@@ -161,10 +161,8 @@ impl Hunted {
 fn each_strategy_gets_its_share_of_the_seconds_and_a_pass_leaves_no_run() {
     let hunted = hunt(CORRECT, keep_going(240));
     assert_eq!((hunted.summary.exit(), hunted.run_directories()), (Exit::AsExpected, 0));
-    hunted.assert_percent("rounds", 10..=18);
-    hunted.assert_percent("overlaps", 50..=60);
-    hunted.assert_percent("snapshots", 6..=13);
-    hunted.assert_percent("new-leaders", 3..=9);
+    hunted.assert_percent("rounds", 35..=45);
+    hunted.assert_percent("overlaps", 55..=65);
     hunted.assert_percent("calibration", 0..=2);
     assert_eq!(hunted.summary.coverage.share_of_points(), (POINTS.len(), POINTS.len()));
     let overlaps = &hunted.summary.coverage.overlaps;
@@ -277,7 +275,7 @@ fn a_violation_that_only_the_speed_causes_is_no_finding_and_the_search_goes_on_a
 #[test]
 fn every_finding_of_a_faster_run_is_tried_at_1x_before_it_is_reduced() {
     let bugs =
-        [Bug::new("linearizable", &["power-failure"]), Bug::new("election-safety", &["network", "pause"])];
+        [Bug::new("linearizable", &["power-failure"]), Bug::new("election-safety", &["kill", "network"])];
     let hunted = hunt(Store { failover: Some(6 * SECOND), ..with_bugs(&bugs) }, keep_going(200));
     assert!(hunted.highest_speed() > 1 && hunted.ids().len() >= 2, "{:?}", hunted.ids());
     for finding in hunted.summary.all_findings() {

@@ -3,7 +3,7 @@
 use checker::history::{Op, Operation, ProcessId, Reply, Value, visible};
 use checker::linearizability::describe;
 use checker::verdict::{Summary, seconds};
-use rundir::STEP_PROCESSES_FROM;
+use rundir::{FOLLOW_UP_PROCESSES_FROM, STEP_PROCESSES_FROM};
 use suite::{Language, localized};
 
 use super::ValueCheck;
@@ -13,8 +13,9 @@ use super::missed::{KeyKind, MissedUpdate, seen, stored};
 const MILLISECOND_NS: u64 = 1_000_000;
 
 /// Some clients have large numbers only to stay clear of the others. These are the first number of each such kind, and its names.
-const SPECIAL_CLIENTS: [(u64, &str, &str); 3] = [
+const SPECIAL_CLIENTS: [(u64, &str, &str); 4] = [
     (STEP_PROCESSES_FROM, "scenario client", "场景客户端"),
+    (FOLLOW_UP_PROCESSES_FROM, "follow-up client", "跟进客户端"),
     (2_000_000, "test client", "测试客户端"),
     (1_000_000, "last client", "收尾客户端"),
 ];

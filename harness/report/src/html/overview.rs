@@ -261,18 +261,27 @@ fn coverage(text: &mut String, part: &Part) {
     }
 }
 
+/// The tables of a hunt say most of what its lists say, so the lists are then folded.
 fn coverage_sections(text: &mut String, part: &Part) {
     part.grids.iter().for_each(|item| grid(text, item));
-    list(text, "Tested", &part.tested);
     gaps(text, &part.not_tested);
+    let mut lists = String::new();
+    list(&mut lists, "Tested", &part.tested);
     let reach: Vec<&Reach> = part.reach.iter().filter(|reach| !reach.things.is_empty()).collect();
     if !reach.is_empty() {
-        text.push_str("<section><h2>What was reached, and what was not</h2>\n");
-        reach.into_iter().for_each(|item| reached(text, item));
-        text.push_str("</section>\n");
+        lists.push_str("<section><h2>What was reached, and what was not</h2>\n");
+        reach.into_iter().for_each(|item| reached(&mut lists, item));
+        lists.push_str("</section>\n");
     }
-    functions(text, &part.functions);
-    list(text, "Where the time went", &part.times);
+    functions(&mut lists, &part.functions);
+    list(&mut lists, "Where the time went", &part.times);
+    if part.grids.is_empty() {
+        *text += &lists;
+    } else {
+        let title = "All counts: faults, workloads, crash points, moments and time";
+        let _ =
+            write!(text, "<details class=\"fold\"><summary><h2>{title}</h2></summary>\n{lists}</details>\n");
+    }
 }
 
 fn earlier_findings(text: &mut String, findings: &[Finding]) {

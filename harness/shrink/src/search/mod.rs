@@ -23,7 +23,7 @@ use super::draft::Draft;
 use super::recorded_faults::RecordedFaults;
 use super::shrunk::{Need, Shrunk, Without};
 use super::trials::{Purpose, Trials};
-use super::{faults, simplify};
+use super::{faults, sections, simplify};
 
 /// A draft that fails less often is made stronger, if that is possible.
 const GOOD_RATE: f64 = 0.85;
@@ -177,8 +177,16 @@ impl<'a> Search<'a> {
         {
             guesses.insert(1, ("the last fault alone".to_owned(), last));
         }
+        let draft = &self.candidate().draft;
+        let sections = sections::alone(&draft.suite, self.recorded_faults.check.as_deref()).into_iter();
+        // The steps of a scenario are not in its suite.
+        let sections =
+            sections.filter(|_| draft.scenario.is_none()).map(|(words, suite)| (words, Draft::from(suite)));
         if let Some(goal) = &self.goal {
-            return goal.guesses(&self.candidate().draft, guesses);
+            return sections
+                .filter(|(_, section)| goal.keeps_stalls(section))
+                .chain(goal.guesses(draft, guesses))
+                .collect();
         }
         if self.earlier.is_empty() && self.candidate().draft.scenario.is_none() {
             let plainest = simplify::plainest(&self.candidate().draft.suite).into_iter();
@@ -186,6 +194,8 @@ impl<'a> Search<'a> {
             let at = guesses.len().min(1);
             guesses.splice(at..at, plainest.map(|(words, suite)| (words, suite.into())));
         }
+        let at = guesses.len().min(1);
+        guesses.splice(at..at, sections);
         guesses
     }
 

@@ -105,7 +105,7 @@ impl Goal<'_> {
         )
     }
 
-    fn keeps_stalls(&self, draft: &Draft) -> bool {
+    pub(super) fn keeps_stalls(&self, draft: &Draft) -> bool {
         !self.needs_stalls || has_stalls(draft)
     }
 
@@ -156,6 +156,9 @@ impl Goal<'_> {
         classes.extend((has_stalls(draft) && !self.needs_stalls).then(|| STALL.to_owned()));
         let mut pieces =
             Vec::from_iter(classes.iter().map(|class| (format!("no `{class}`"), self.without(draft, class))));
+        pieces.extend(
+            simplify::without_holds(&draft.suite).into_iter().map(|(words, suite)| (words, suite.into())),
+        );
         let parts = draft.parts();
         let points = Vec::from_iter((0..parts.len()).filter(|at| parts[*at].is_point));
         if points.len() > 1 {

@@ -3,9 +3,9 @@
 use super::faults::FaultsSection;
 use super::steps::HasSteps;
 use super::system::SystemSection;
+use super::workload::WorkloadSection;
 use crate::audit::{AUDIT, AuditUse, SETTINGS, WORKLOADS_WITH_PLAIN_KEYS};
 use crate::diagnostics::{Diagnostic, Diagnostics};
-use crate::entries::WorkloadEntry;
 use crate::fields::Fields;
 use crate::model::FaultPlan;
 use crate::settings;
@@ -17,7 +17,7 @@ pub(super) fn read(
     suite: &mut Fields<'_>,
     scripted: HasSteps,
     system: &SystemSection<'_>,
-    workload: Option<&WorkloadEntry>,
+    workload: &WorkloadSection<'_>,
     faults: &FaultsSection,
     out: &mut Diagnostics,
 ) -> Option<AuditUse> {
@@ -41,9 +41,9 @@ pub(super) fn read(
     if system.entry.is_some_and(|store| !store.facts.has_registers) {
         refuse("`audit` needs a store with `read` and `write`", "add them under `client` in the store file");
     }
-    if let Some(name) = workload.map(|workload| workload.entry.name)
-        && audit.from.is_some()
-        && !WORKLOADS_WITH_PLAIN_KEYS.contains(&name)
+    let mut kinds = workload.entry.iter().chain(&workload.also).map(|workload| workload.entry.name);
+    if audit.from.is_some()
+        && let Some(name) = kinds.find(|name| !WORKLOADS_WITH_PLAIN_KEYS.contains(name))
     {
         let help = format!("remove `from`, or use {}", util::suggest::one_of(&WORKLOADS_WITH_PLAIN_KEYS));
         refuse(&format!("the workload `{name}` needs a new cluster"), &help);

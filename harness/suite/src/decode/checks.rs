@@ -104,14 +104,14 @@ pub(super) fn read(
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
 ) -> Option<Vec<CheckUse>> {
-    let (workload, options) = (workload.entry, workload.transaction_options);
+    let (workload, also, options) = (workload.entry, &workload.also, workload.transaction_options);
     let is_eventual = system.entry.and_then(|system| system.facts.converges_ns).is_some();
     // Steps may call any function of a store. Their operations determine the model.
     let fits_calls = |check: &str| match workload {
         Some(workload) if is_eventual && workload.optional_checks.contains(&names::CONVERGES) => {
             check == names::CONVERGES
         }
-        Some(workload) if workload.checks.contains(&check) => true,
+        Some(workload) if also.iter().chain([&workload]).any(|one| one.checks.contains(&check)) => true,
         Some(workload) if !workload.checks.contains(&names::LOST_COMMITS) => false,
         _ => scripted == HasSteps::Yes && Applies::of(check) != Applies::WithItsWorkload,
     };
@@ -123,7 +123,8 @@ pub(super) fn read(
         _ if is_weaker && Applies::of(check) == Applies::BeyondReadAfterWrite => false,
         _ => fits_calls(check),
     };
-    let workload = if scripted == HasSteps::No { workload } else { None };
+    let workloads =
+        Vec::from_iter(workload.into_iter().chain(also.clone()).filter(|_| scripted == HasSteps::No));
     let Some(entry) = suite.take("checks") else {
         if is_eventual && fits(names::LINEARIZABLE) {
             let message = "this store is eventually consistent (`converges`), and the checks of this workload ask for more";
@@ -135,7 +136,7 @@ pub(super) fn read(
             refuse_bank_at_weak_level(suite, system, options, out);
         }
         let checks = all_that_fit(system, finish, &fits, options, vocabulary, out);
-        return if workload.is_some() || scripted == HasSteps::Yes { checks } else { None };
+        return if !workloads.is_empty() || scripted == HasSteps::Yes { checks } else { None };
     };
     let before = out.len();
     let list = items(&entry.value);
@@ -147,7 +148,7 @@ pub(super) fn read(
     }
     let mut checks: Vec<CheckUse> = Vec::new();
     for item in list {
-        let Some(check) = check(item, system, workload, options, vocabulary, out) else { continue };
+        let Some(check) = check(item, system, &workloads, options, vocabulary, out) else { continue };
         if checks.iter().any(|known| known.check == check.check) {
             let message = format!("the check `{}` stands here twice", check.check);
             out.push(Diagnostic::new(item.place.clone(), message).label("again here"));
@@ -343,7 +344,7 @@ fn promised(
 fn check(
     node: &YamlNode,
     system: &SystemSection<'_>,
-    workload: Option<&WorkloadEntry>,
+    workloads: &[&WorkloadEntry],
     options: TransactionOptions,
     vocabulary: &Vocabulary,
     out: &mut Diagnostics,
@@ -360,9 +361,10 @@ fn check(
         }
         EvidenceSource::Trace(needed) => (system.entry.and_then(|system| system.untraced(needed)))
             .map(|why| format!("`{}` is judged from the traces of the nodes, and {why}", named.name)),
-        EvidenceSource::Model | EvidenceSource::FinalReads => workload
-            .filter(|workload| {
-                !workload.checks.contains(&named.name) && !workload.optional_checks.contains(&named.name)
+        EvidenceSource::Model | EvidenceSource::FinalReads => workloads
+            .first()
+            .filter(|_| {
+                workloads.iter().all(|one| ![one.checks, one.optional_checks].concat().contains(&named.name))
             })
             .map(|workload| {
                 let name = workload.entry.name;
@@ -373,11 +375,7 @@ fn check(
     if let Some(message) = misfit {
         out.push(Diagnostic::new(named.place.clone(), message).label("remove this check"));
     }
-    let owner = format!("`{}`", named.name);
-    let mut fields = match named.settings {
-        Some(settings) => Fields::new(settings, owner, out)?.at(named.place.clone()),
-        None => Fields::none(owner, named.place.clone()),
-    };
+    let mut fields = named.fields(out)?;
     let timeout = super::time(&mut fields, "timeout", Some(TIMEOUT), out);
     let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
     fields.finish(out);

@@ -137,7 +137,7 @@ fn suite(
     script
         .into_iter()
         .for_each(|script| checks::refuse_misfits(root, script, workload.entry, vocabulary, out));
-    let audit = audit::read(root, &mut fields, scripted, &system, workload.entry, &faults, out);
+    let audit = audit::read(root, &mut fields, scripted, &system, &workload, &faults, out);
     let thresholds = thresholds::read(&mut fields, scripted, faults.given, vocabulary, out);
     let context = expect::ExpectContext {
         checks: checks.as_deref(),
@@ -321,6 +321,17 @@ struct Named<'n> {
     name: &'n str,
     place: &'n SourceSpan,
     settings: Option<&'n YamlNode>,
+}
+
+impl<'n> Named<'n> {
+    /// Its settings, of which there may be none.
+    fn fields(&self, out: &mut Diagnostics) -> Option<Fields<'n>> {
+        let (owner, place) = (format!("`{}`", self.name), self.place.clone());
+        Some(match self.settings {
+            Some(settings) => Fields::new(settings, owner, out)?.at(place),
+            None => Fields::none(owner, place),
+        })
+    }
 }
 
 fn named<'n>(node: &'n YamlNode, what: &str, example: &str, out: &mut Diagnostics) -> Option<Named<'n>> {

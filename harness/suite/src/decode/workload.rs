@@ -10,10 +10,11 @@ use super::system::SystemSection;
 use super::{Timed, known, misfit, unknown};
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan, StoreLack};
 use crate::entries::{Vocabulary, WorkloadEntry};
-use crate::fields::{Fields, scalar};
+use crate::fields::{Fields, items, scalar};
 use crate::model::{SCRIPTED, WorkloadUse};
 use crate::scalars;
 use crate::settings::{self, malformed};
+use crate::tree::MapEntry;
 
 /// The most clients.
 pub(crate) const CLIENTS_MAX: u64 = workloads::CLIENTS_MAX as u64;
@@ -39,13 +40,55 @@ pub(crate) struct Rate {
 pub(super) struct WorkloadSection<'v> {
     pub(super) value: Option<WorkloadUse>,
     pub(super) entry: Option<&'v WorkloadEntry>,
+    pub(super) also: Vec<&'v WorkloadEntry>,
     pub(super) clients: Option<usize>,
     pub(super) rate: Option<Rate>,
     pub(super) op_timeout: Option<Timed>,
     pub(super) transaction_options: TransactionOptions,
 }
 
-impl WorkloadSection<'_> {
+impl<'v> WorkloadSection<'v> {
+    /// Reads `also`, after the first kind and the clients.
+    fn read_further(
+        &mut self,
+        also: &MapEntry,
+        scripted: HasSteps,
+        system: &SystemSection<'_>,
+        vocabulary: &'v Vocabulary,
+        out: &mut Diagnostics,
+    ) -> Vec<(String, Params)> {
+        let (first, list) = (self.entry.map_or("", |first| first.entry.name), items(&also.value));
+        let obstacles = [
+            (scripted == HasSteps::Yes, "a scenario has only one workload"),
+            (system.entry.is_some_and(|store| store.facts.converges_ns.is_some()), "this store `converges`"),
+            (!workloads::takes_further_kinds(first), "this kind of workload runs only alone"),
+            (self.clients.is_some_and(|clients| clients <= list.len()), "each workload needs a client"),
+        ];
+        if let Some((_, why)) = obstacles.iter().find(|(applies, _)| *applies) {
+            let message = format!("`also` is not possible: {why}");
+            out.push(
+                Diagnostic::new(also.key_place.clone(), message)
+                    .help("give each workload a suite of its own"),
+            );
+        }
+        let mut left = Vec::from_iter(workloads::further_kinds().filter(|kind| *kind != first));
+        let mut read_one = |item| {
+            let named = super::named(item, "workload", "- lease: { ttl: 3s }", out)?;
+            let Some(at) = left.iter().position(|kind| *kind == named.name) else {
+                out.push(unknown(named.place, "further workload", named.name, &left));
+                return None;
+            };
+            let found = vocabulary.workload(left.remove(at))?;
+            self.also.push(found);
+            let mut fields = named.fields(out)?;
+            let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
+            fields.finish(out);
+            check_calls(found, read.as_ref()?, self.clients?, system, named.place, out);
+            Some((named.name.to_owned(), read?.params))
+        };
+        list.iter().filter_map(&mut read_one).collect()
+    }
+
     /// Gives a scenario without clients an empty workload, because every run must have one.
     pub(super) fn come_after(&mut self, script: &Script) {
         if self.value.is_none() && self.entry.is_none() {
@@ -55,6 +98,7 @@ impl WorkloadSection<'_> {
                 rate: None,
                 op_timeout_ns: script.op_timeout_ns,
                 settings: Params::default(),
+                also: Vec::new(),
             });
         }
     }
@@ -90,12 +134,10 @@ pub(super) fn read<'v>(
     };
     workload.entry = Some(found);
     let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
+    let also = fields.take("also").map(|also| workload.read_further(also, scripted, system, vocabulary, out));
     fields.finish(out);
     let (Some(read), Some(clients)) = (read, workload.clients) else { return workload };
-    if let Err(why) = (found.build)(&read.params, clients, 0) {
-        out.push(misfit(&why, &read, &kind.value.place));
-    }
-    functions(found, &read, system, &kind.value.place, out);
+    check_calls(found, &read, clients, system, &kind.value.place, out);
     workload.transaction_options = TransactionOptions::of(&read.params);
     refuse_options_without_sql(workload.transaction_options, system, &kind.value.place, out);
     let called = (found.functions)(&read.params);
@@ -113,6 +155,7 @@ pub(super) fn read<'v>(
             rate: rate.per_second,
             op_timeout_ns: op_timeout.ns,
             settings: read.params,
+            also: also.unwrap_or_default(),
         });
     }
     workload
@@ -187,14 +230,18 @@ fn op_timeout(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Timed> {
     }
 }
 
-/// Whether the system can perform what the workload calls.
-fn functions(
+/// Reports settings that do not fit together, and calls that the system cannot perform.
+fn check_calls(
     workload: &WorkloadEntry,
     read: &settings::LocatedSettings,
+    clients: usize,
     system: &SystemSection<'_>,
     place: &SourceSpan,
     out: &mut Diagnostics,
 ) {
+    if let Err(why) = (workload.build)(&read.params, clients, 0) {
+        out.push(misfit(&why, read, place));
+    }
     let Some(system) = system.entry else { return };
     let ops = system.facts.ops;
     let called = (workload.functions)(&read.params);

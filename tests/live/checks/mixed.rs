@@ -1,0 +1,56 @@
+//! Several workloads in one run, and the calls that follow a hold.
+
+use serde_json::Value;
+
+use crate::support::twin::{Finished, LEADER, Twin, twin};
+use crate::support::{json_lines, verdict};
+
+/// A run without any fault would be vacuous.
+const SLOW_CLIENTS: &str = "network: { target: n1, links: clients, delay: 1ms }";
+
+const WORKLOADS: &str = "register, keys: 1, mix: { read: 3, write: 1 }, \
+    also: [set, lock, watch: { keys: 1, mix: { change: 3, watch: 1 } }, lease: { ttl: 2s, renewed: 0 }]";
+
+fn with_all_workloads() -> Twin {
+    let steps =
+        [&[SLOW_CLIENTS][..], &["wait: write"; 150], &["wait: 2500ms"], &["wait: write"; 50]].concat();
+    twin(WORKLOADS).clients(5).faults(&steps)
+}
+
+#[test]
+fn leases_that_expire_beside_other_workloads_are_no_lost_writes() {
+    let run = with_all_workloads().run().exits(0);
+    for check in ["linearizable", "lost-commits", "mutual-exclusion", "watch-order", "lease-expiry"] {
+        assert_eq!(verdict(&run.judged, check), "holds", "{check}: {}", run.done);
+    }
+}
+
+#[test]
+fn each_of_several_workloads_catches_its_own_bug() {
+    let run = with_all_workloads().bugs("stale+skips+token-falls+drops-short-leases").run().exits(1);
+    for check in ["linearizable", "mutual-exclusion", "watch-order", "lease-expiry"] {
+        assert_eq!(verdict(&run.judged, check), "violated", "{check}: {}", run.done);
+    }
+}
+
+/// The calls of a run that no client of its workload has made.
+fn follow_ups(run: &Finished) -> Vec<Value> {
+    let mut events = json_lines(&run.place.only_run().join("history.jsonl"));
+    events.retain(|event| {
+        event["type"] == "invoke" && event["p"].as_u64() >= Some(rundir::FOLLOW_UP_PROCESSES_FROM)
+    });
+    events
+}
+
+#[test]
+fn an_update_is_read_at_the_held_node_if_a_step_has_waited_for_the_hold() {
+    let store = twin("register, mix: { write: 1 }").nodes(3).store(LEADER);
+    let hold = "crash-at: { target: n3, point: any, how: hold, down: 1m }";
+    let with = |wait| store.clone().faults(&[&[hold, wait][..], &["wait: write"; 5]].concat()).run().exits(0);
+    let calls = follow_ups(&with("after: held"));
+    assert!(
+        !calls.is_empty() && calls.iter().all(|call| call["f"] == "read" && call["node"] == "n3"),
+        "{calls:?}"
+    );
+    assert_eq!(follow_ups(&with("wait: write")), [Value::Null; 0]);
+}
