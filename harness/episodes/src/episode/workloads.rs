@@ -51,7 +51,8 @@ fn mixed(drawn: &Suite, bases: &[&Suite]) -> Suite {
     let is_register = |base: &&Suite| base.workload.kind == "register";
     let mut suite =
         [drawn].into_iter().chain(bases.iter().copied()).find(is_register).unwrap_or(drawn).clone();
-    for base in bases {
+    // A fault can leave a lock taken. With a share of the calls, it would not be replaced in time, and most acquires would time out.
+    for base in bases.iter().filter(|base| base.workload.kind != "lock") {
         let kind = &base.workload.kind;
         if workloads::further_kinds().any(|further| further == kind)
             && suite.workload.kinds().all(|own| own != kind)
@@ -104,7 +105,7 @@ mod tests {
         let guide =
             Guide { has_all_workloads: true, avoided: vec![etcd.workload_of(sets)], ..Guide::default() };
         let suite = episode::draw(&etcd, 1, &guide, &SearchOptions::TUNED).unwrap().unwrap().suite;
-        assert_eq!(Vec::from_iter(suite.workload.kinds()), ["register", "lock", "watch", "lease"]);
+        assert_eq!(Vec::from_iter(suite.workload.kinds()), ["register", "watch", "lease"]);
         for (check, kind) in [("watch-order", "watch"), ("lost-commits", "register"), ("audit", "register")] {
             let [single] = &single_workloads(&suite, Some(check))[..] else { panic!("{check}") };
             let read = episode::Episode::new(single, &etcd).unwrap().suite;
