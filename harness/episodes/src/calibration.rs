@@ -55,7 +55,7 @@ pub struct Calibration {
     /// How many writes a node must miss until it needs a snapshot. `None` if that was not seen.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshot_writes: Option<u64>,
-    /// The same if its peers restart after those writes.
+    /// How many writes a node must miss until it needs a snapshot, if its peers restart after them. `None` if that was not seen.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshot_writes_with_restart: Option<u64>,
 }

@@ -357,7 +357,7 @@ impl<'a> Draft<'a> {
                 && !guide.has_racing_clients
                 && guide.windows.is_empty()
                 && self.suite.workload.also.is_empty()
-                && guide.topic.is_none_or(|topic| topic.takes_any_load)
+                && guide.topic.is_none_or(|topic| topic.takes_large_values)
             {
                 self.subject.value_range.draw(
                     &mut self.suite,

@@ -15,7 +15,7 @@ pub enum Strategy {
     Transactions,
     /// Faults in the situations of a node, and the other topics about the network and the elections.
     Rounds,
-    /// The two parts of the search `overlaps`: a file operation is held while a second event happens, or only a fault strikes at it.
+    /// The two parts of the search `overlaps`: a file operation is held while a second event happens, or a fault is injected at it.
     /// Their episodes differ much in length, so each has a share of its own.
     Windows,
     SinglePoints,

@@ -89,7 +89,8 @@ pub struct Subject {
     pub takes_snapshots: bool,
     /// How many writes a node must miss until it needs a snapshot. `None` unless the calibration has seen that.
     pub snapshot_writes: Option<u64>,
-    /// The same if its peers restart after those writes. A store that keeps thousands of old entries only in memory then needs far fewer.
+    /// How many writes a node must miss until it needs a snapshot, if its peers restart after them. A store that keeps its old entries
+    /// only in memory then needs far fewer.
     pub snapshot_writes_with_restart: Option<u64>,
     /// The time from the failure of a leader to the next leader, by the clocks of the nodes. It is the unit of time for all faults.
     /// It is 0 until the calibration, and an assumed value if no failover can be seen.

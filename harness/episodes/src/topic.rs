@@ -22,12 +22,12 @@ const BANK_EVERY: usize = 5;
 pub struct EpisodeTopic {
     pub id: &'static str,
     strategy: Strategy,
-    /// Its turns, relative to the other topics of its strategy. A store that cannot take it has none.
+    /// The weight of the topic among those of its strategy, or 0 if the store cannot take the topic.
     turns: fn(&Subject) -> u32,
-    /// The kind of workload that its episode with this number must have.
+    /// The kind of workload that the episode with this number must have, counted within the topic.
     pub workload: fn(&Subject, usize) -> Option<&str>,
-    /// Whether its episodes may have large values, many workloads, or a grown cluster.
-    pub takes_any_load: bool,
+    /// Whether the episodes of the topic may write large values.
+    pub takes_large_values: bool,
     /// Draws the plan. `None` if the store cannot take it, and the suite is then as it was.
     pub(crate) plan: fn(&mut Draft<'_>, &Guide, &SearchOptions) -> Option<FaultPlan>,
 }
@@ -37,7 +37,7 @@ const USUAL: EpisodeTopic = EpisodeTopic {
     strategy: Strategy::Rounds,
     turns: |_| 0,
     workload: |_, _| None,
-    takes_any_load: true,
+    takes_large_values: true,
     plan: |_, _, _| None,
 };
 
@@ -81,7 +81,7 @@ static LEAKS: [EpisodeTopic; 2] = [
         ..OF_LEAKS
     },
 ];
-const OF_LEAKS: EpisodeTopic = EpisodeTopic { strategy: Strategy::Leaks, takes_any_load: false, ..USUAL };
+const OF_LEAKS: EpisodeTopic = EpisodeTopic { strategy: Strategy::Leaks, takes_large_values: false, ..USUAL };
 
 static OTHERS: [EpisodeTopic; 10] = [
     // A follower that lags elects a new leader, which is gone before that follower has caught up.
@@ -128,7 +128,7 @@ static OTHERS: [EpisodeTopic; 10] = [
             let base = if number % BANK_EVERY == BANK_EVERY - 1 { bases.next_back() } else { bases.next() };
             Some(&base?.workload.kind)
         },
-        takes_any_load: false,
+        takes_large_values: false,
         plan: |draft, _, _| Some(draft.of_contention()),
     },
     EpisodeTopic {
@@ -153,7 +153,7 @@ static OTHERS: [EpisodeTopic; 10] = [
     EpisodeTopic {
         id: "stall-thread",
         turns: |subject| is_requested(subject, StallThread),
-        takes_any_load: false,
+        takes_large_values: false,
         plan: |draft, _, options| draft.of_stalls(&options.topics),
         ..REQUESTED
     },

@@ -261,7 +261,7 @@ fn overlaps(ledger: &Ledger) -> Option<Grid> {
         title: "Overlaps",
         caption: format!(
             "{done} of {all} overlaps were tried. A number says how often a file operation of that activity was held while the event \
-             of the column happened. A later hunt in this folder tries the empty cells first.{unseen}"
+             of the column happened. Under `crash-at`, the node crashed there instead. A later hunt in this folder tries the empty cells first.{unseen}"
         ),
         corner: "held",
         columns: columns.iter().map(|column| (*column).to_owned()).collect(),

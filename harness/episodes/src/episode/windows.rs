@@ -158,10 +158,10 @@ impl Draft<'_> {
     /// The names of `$crashes`. The node crashes once at each of the points.
     fn crashes(&mut self, overlap: &Overlap, options: &OverlapOptions) -> Option<Names> {
         let effect = self.draw_effect(&[(CrashEffect::Kill, 2.0), (CrashEffect::PowerFailure, 1.0)])?;
-        let strikes = overlap.points.len();
-        let failovers = (strikes as f64).min(options.crashes_failovers_max);
+        let injections = overlap.points.len();
+        let failovers = (injections as f64).min(options.crashes_failovers_max);
         Some(vec![
-            ("the-crashes", format!("skip: {}, how: {}, strikes: {strikes}", overlap.skip, effect.word())),
+            ("the-crashes", format!("skip: {}, how: {}, strikes: {injections}", overlap.skip, effect.word())),
             ("until-crashed", format!("after: restart; wait: {:.0}T", failovers - 1.0)),
         ])
     }

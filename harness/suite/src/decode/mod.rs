@@ -324,7 +324,7 @@ struct Named<'n> {
 }
 
 impl<'n> Named<'n> {
-    /// Its settings, of which there may be none.
+    /// The settings that follow the name. They are empty if the name stands alone.
     fn fields(&self, out: &mut Diagnostics) -> Option<Fields<'n>> {
         let (owner, place) = (format!("`{}`", self.name), self.place.clone());
         Some(match self.settings {
