@@ -496,6 +496,9 @@ impl<'a> Draft<'a> {
         if let Some(beyond) = self.lease_times.map(LeaseTimes::beyond_ttl) {
             alternatives.push(("hang", vec![format!("<0.8..2|{:.1}..{:.1}>T", beyond.start, beyond.end)]));
         }
+        if !Moment::Leader.is_visible(&self.facts) {
+            alternatives.push(("round-start", vec!["wait: write".to_owned()]));
+        }
         alternatives.extend(self.writes_alternatives());
         alternatives
     }

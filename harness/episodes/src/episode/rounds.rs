@@ -99,9 +99,6 @@ impl Draft<'_> {
         if self.suite.system.nodes < Situation::FollowsMinority.description().nodes_min {
             own.push(("minority", vec!["actor".to_owned()]));
         }
-        if !events::moment::Moment::Leader.is_visible(&self.facts) {
-            own.push(("round-start", vec!["wait: write".to_owned()]));
-        }
         self.expand_with(text, own, usize::MAX)
     }
 }

@@ -54,13 +54,15 @@ impl Draft<'_> {
 
     /// `None` if there are no windows, or if the store cannot take one of them.
     pub(super) fn of_windows(&mut self, windows: &[Window], options: &OverlapOptions) -> Option<FaultPlan> {
+        if windows.is_empty() {
+            return None;
+        }
         let mut steps = Vec::new();
         for window in windows {
             let mut own = self.window(window, options)?;
             self.await_slow_restart(&mut own);
             steps.extend(own);
         }
-        windows.first()?;
         self.draw_quiet_load(windows.iter().any(|window| window.overlap.is_none()), options);
         self.suite.duration_ns = self.failovers(options.window_failovers_max * windows.len() as f64);
         Some(FaultPlan::of_steps(suite::without_idle_heals(steps)))
@@ -175,10 +177,7 @@ impl Draft<'_> {
     }
 
     fn expand_window(&mut self, text: &str, own: Names) -> Option<Vec<FaultStep>> {
-        let mut own = Vec::from_iter(own.into_iter().map(|(name, text)| (name, vec![text])));
-        if !Moment::Leader.is_visible(&self.facts) {
-            own.push(("round-start", vec!["wait: write".to_owned()]));
-        }
+        let own = Vec::from_iter(own.into_iter().map(|(name, text)| (name, vec![text])));
         self.expand_with(text, own, usize::MAX)
     }
 }
