@@ -228,7 +228,7 @@ mod tests {
             fill_writes: 0,
         };
         let (mut aims, mut random, mut rates) = (Aims::default(), ChaCha12Rng::seed_from_u64(1), Vec::new());
-        for seed in 0..testkit::quick_or_full(15, 100) {
+        for seed in 0..testkit::quick_or_full(40, 100) {
             let mut windows = chooser(&nothing).looks(0, &mut aims);
             if windows.is_empty() {
                 windows = chooser(&seen).windows(3, None, &mut aims, &mut random);
@@ -243,6 +243,6 @@ mod tests {
             );
             rates.extend(episode.suite.workload.rate);
         }
-        assert!(rates.iter().any(|rate| *rate < 6.0) && rates.iter().any(|rate| *rate > 10.0), "{rates:?}");
+        assert!(rates.iter().any(|rate| *rate < 5.0) && rates.iter().any(|rate| *rate > 10.0), "{rates:?}");
     }
 }
