@@ -45,3 +45,36 @@ pub(super) fn drop_idle_checks(plan: &Plan, checks: &mut Vec<Check>) -> Vec<Omis
     })
     .collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use checker::verdict::Coverage;
+    use rundir::plan::Demands;
+
+    use super::*;
+    use crate::{Expected, undecided, violated};
+
+    /// The checks that stay, and the number of omissions.
+    fn kept(demands: Demands, linearizable: Verdict, mutual_exclusion: Verdict) -> (Vec<String>, usize) {
+        let text = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register, also: [lock] }\nduration: 9s\n";
+        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        let plan = Plan { demands, ..Plan::draw(suite, "raftcheck run s.yaml", &[], 1).unwrap() };
+        let verdicts = [("linearizable", linearizable), ("mutual-exclusion", mutual_exclusion)];
+        let mut checks =
+            Vec::from(verdicts.map(|(name, verdict)| Check::new(name, Expected::Holds, verdict)));
+        let omissions = drop_idle_checks(&plan, &mut checks).len();
+        (checks.into_iter().map(|check| check.name).collect(), omissions)
+    }
+
+    #[test]
+    fn only_a_hunt_leaves_out_an_idle_check_and_never_a_violated_one_or_the_last_one() {
+        let holds = |examined| Verdict::Holds(Coverage::new(examined, "calls"));
+        let episode = Demands::drawn_episode(false);
+        for idle in [holds(0), undecided("there were no turns".to_owned())] {
+            assert_eq!(kept(episode, holds(9), idle.clone()), (vec!["linearizable".to_owned()], 1));
+            assert_eq!(kept(Demands::gate(false), holds(9), idle.clone()).0.len(), 2);
+            assert_eq!(kept(episode, holds(0), idle).0.len(), 2);
+        }
+        assert_eq!(kept(episode, holds(9), violated(String::new(), Vec::new())).0.len(), 2);
+    }
+}

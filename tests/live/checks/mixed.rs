@@ -23,6 +23,11 @@ fn leases_that_expire_beside_other_workloads_are_no_lost_writes() {
     for check in ["linearizable", "lost-commits", "mutual-exclusion", "watch-order", "lease-expiry"] {
         assert_eq!(verdict(&run.judged, check), "holds", "{check}: {}", run.done);
     }
+    let remarks = run.judged["remarks"].to_string();
+    assert!(
+        !remarks.contains("whether a lease that nobody renews expires"),
+        "no lease has expired: {remarks}"
+    );
 }
 
 #[test]

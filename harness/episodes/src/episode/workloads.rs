@@ -112,4 +112,27 @@ mod tests {
             assert_eq!(Vec::from_iter(read.workload.kinds()), [kind]);
         }
     }
+
+    /// One increment would make `lost-commits` take the registers for counters, and so accuse a correct store.
+    #[test]
+    fn a_counter_shares_no_run_and_the_reader_says_why_it_refuses_further_workloads() {
+        let subject = Subject::from_store("raftkv", &[], &suite::vocabulary()).unwrap();
+        let guide = Guide { has_all_workloads: true, ..Guide::default() };
+        for seed in 0..20 {
+            let suite = episode::draw(&subject, seed, &guide, &SearchOptions::TUNED).unwrap().unwrap().suite;
+            let kinds = Vec::from_iter(suite.workload.kinds());
+            assert!(kinds == ["counter"] || kinds == ["register", "set", "append"], "{kinds:?}");
+        }
+        for (workload, why) in [
+            ("register, also: [counter]", "further workload"),
+            ("register, also: [set, set]", "further workload"),
+            ("counter, also: [set]", "runs only alone"),
+            ("register, clients: 1, also: [set]", "each workload needs a client"),
+        ] {
+            let head = "version: 1\nname: x\nsystem: { use: raftkv, nodes: 3 }\nduration: 1s";
+            let problems =
+                subject.store.read(&format!("{head}\nworkload: {{ kind: {workload} }}\n")).unwrap_err();
+            assert!(problems.to_string().contains(why), "{problems}");
+        }
+    }
 }
