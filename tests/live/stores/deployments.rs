@@ -97,11 +97,12 @@ fn a_function_that_the_new_version_refuses_has_not_recovered() {
     let store = twin("register, keys: 1, mix: { read: 1, write: 1, delete: 2 }")
         .replace("settings: {", "settings: { version: [new, old],");
     let store = store.environment("VERSION: '{version}'").store("upgrade: { from: { version: old } }");
+    // The deletes that the old version answers are the control, so they must outnumber those that fail before it has started.
     let steps = [
         "restart: { node: n1, program: old }",
-        &writes(10),
+        &writes(100),
         "restart: { node: n1, program: own }",
-        &writes(20),
+        &writes(50),
     ];
     let store = store.steps(&steps);
     store.run().exits(0);
