@@ -69,6 +69,8 @@ def intercept(function: str, key: str, value: object) -> tuple[int, object] | No
         react("PANIC: the clock has jumped")
     if function == "write" and has("crashes-on-write"):
         crash(MESSAGE)
+    if isinstance(value, str) and (has("crashes-at-text") or (has("crashes-at-long-value") and len(value) > 500)):
+        crash(MESSAGE)
     if function == "write" and has("checkpoints"):
         side_files.checkpoint(str(value))
     if function == "read" and key.startswith("audit-"):

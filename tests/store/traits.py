@@ -84,6 +84,8 @@ HABITS = {
 BUGS = {
     # The start and the files beside the log, in startup.py, side_files.py and storage.py.
     "compares-clocks": "The node prints a forbidden line if its clock outruns the start times of threads. With `crashes`, it exits.",
+    "crashes-at-long-value": "The node aborts when a client writes more than 500 bytes.",
+    "crashes-at-text": "The node holds only numbers, and aborts when a client writes a text.",
     "crashes-in-audit": "The node aborts when the audit reads a key.",
     "crashes-in-format": "The node aborts at POST /format/now.",
     "crashes-on-write": "The node exits with the variable MESSAGE when a client writes.",

@@ -1,8 +1,8 @@
 //! Finds the sizes of values that a store accepts, and gives them to some episodes.
 //!
 //! The probe writes ever larger values to a cluster without faults, and reads each back. A store may hold only numbers, and may refuse
-//! any size. But if it holds small texts, and acknowledges a larger one that does not come back intact, an ordinary run with that size turns
-//! that into a finding. Invariant: an episode gets only the sizes that came back intact, or that the store file promises.
+//! any size. But if it holds small texts, and a larger one crashes a node, or is acknowledged and does not come back intact, an ordinary run
+//! with that size turns that into a finding. Invariant: an episode gets only the sizes that came back intact, or that the store file promises.
 
 use checker::history::padding::{BYTES_MAX, BYTES_MIN, EMPTY_VALUE_KEY, Padded};
 use checker::history::{Op, Recording, Reply, Value};
@@ -86,12 +86,14 @@ impl ValueRange {
         }
     }
 
-    /// What the calls of a probe prove.
-    fn from_history(history: &Recording) -> Self {
+    /// What the calls of a probe prove about the sizes below `end_bytes`.
+    fn from_history(history: &Recording, end_bytes: u64) -> Self {
         let answers: Vec<(&Op, &Reply)> =
             history.operations().filter_map(|call| Some((call.op, call.reply()?))).collect();
         let was_read = |value: Value| answers.iter().any(|(_, reply)| **reply == Reply::Value(value.clone()));
-        let intact = PROBED_BYTES.into_iter().take_while(|bytes| was_read(probe_value(*bytes).value()));
+        let intact = PROBED_BYTES
+            .into_iter()
+            .take_while(|bytes| *bytes < end_bytes && was_read(probe_value(*bytes).value()));
         let of_empty_key = answers.iter().filter(|(op, _)| op.key().0.contains(EMPTY_VALUE_KEY));
         let expected = [Reply::Value(Value::Nil), Reply::Done, Reply::Value(Value::Text("".into()))];
         Self {
@@ -108,6 +110,15 @@ fn lost_bytes(history: &Recording, intact_bytes: u64) -> Option<u64> {
     let mut answered = history.operations().filter(|call| call.reply().is_some());
     answered.find(|call| matches!(call.op, Op::Write { value, .. } if *value == written))?;
     answered.any(|call| call.op.is_read()).then_some(bytes)
+}
+
+/// The largest size that the probe has sent.
+fn last_sent_bytes(history: &Recording) -> Option<u64> {
+    let was_sent = |bytes: &u64| {
+        let sent = probe_value(*bytes).value();
+        history.operations().any(|call| matches!(call.op, Op::Write { value, .. } if *value == sent))
+    };
+    PROBED_BYTES.into_iter().take_while(was_sent).last()
 }
 
 /// The calls of an episode get at least this long, so that its largest value can be read.
@@ -154,12 +165,19 @@ fn probe_steps(sizes: &[u64], timeout_ns: u64) -> String {
 pub enum Probed {
     /// The probe of value sizes ended before its first answers, so the next hunt probes again.
     Nothing,
-    Crash,
+    /// A node has crashed before any text came back, so the store may hold only numbers.
+    CrashAtText,
     Sizes {
         range: ValueRange,
-        /// The next larger size, if the store has acknowledged such a value and returned something else.
-        lost_bytes: Option<u64>,
+        harm: Option<SizeHarm>,
     },
+}
+
+/// What a value of the next larger size has done, with that size in bytes.
+pub enum SizeHarm {
+    /// It was acknowledged, and a read returned something else.
+    Loss(u64),
+    Crash(u64),
 }
 
 impl Subject {
@@ -188,9 +206,14 @@ impl Subject {
             RunDir::open(&probe.directory).and_then(|dir| judge::again(&dir, &JudgeLimits::default()));
         let Ok(judge::Judgement { recorded, .. }) = again else { return Probed::Nothing };
         if recorded.record.as_ref().is_some_and(|record| record.first_unexpected_exit().is_some()) {
-            return Probed::Crash;
+            // A follower may crash at a value that the leader returns intact.
+            let bytes = last_sent_bytes(&recorded.history).unwrap_or(0);
+            return match ValueRange::from_history(&recorded.history, bytes) {
+                ValueRange { largest_bytes: 0, .. } => Probed::CrashAtText,
+                range => Probed::Sizes { range, harm: Some(SizeHarm::Crash(bytes)) },
+            };
         }
-        let probed = ValueRange::from_history(&recorded.history);
+        let probed = ValueRange::from_history(&recorded.history, u64::MAX);
         let is_cut_off =
             recorded.record.as_ref().is_none_or(|record| record.end == rundir::EndRecord::Interrupted);
         if is_cut_off && probed == ValueRange::default() {
@@ -198,12 +221,13 @@ impl Subject {
         }
         Probed::Sizes {
             range: ValueRange { has_empty: probed.has_empty, ..self.stated_value_range().unwrap_or(probed) },
-            lost_bytes: lost_bytes(&recorded.history, probed.largest_bytes)
-                .filter(|_| probed.largest_bytes > 0),
+            harm: lost_bytes(&recorded.history, probed.largest_bytes)
+                .filter(|_| probed.largest_bytes > 0)
+                .map(SizeHarm::Loss),
         }
     }
 
-    /// A suite without faults that writes values of this size, so that their loss becomes a violation.
+    /// A suite without faults that writes values of this size, so that their harm becomes a violation.
     pub fn with_values_of(&self, bytes: u64) -> Result<(Suite, String), Failure> {
         let base = self.bases.iter().find(|base| takes_sizes(base)).unwrap_or(self.suite());
         let mut suite = Suite { duration_ns: CONFIRMATION_NS, ..self.measuring_suite(1) };

@@ -61,16 +61,31 @@ fn a_violation_that_only_the_speed_causes_is_no_finding() -> Vec<Case> {
     ]
 }
 
+/// A store whose file leaves the sizes of its values to the probe.
+fn probed(bugs: &'static str) -> Project {
+    let keys = "recovery: 30s\nleader: { get: /leader, has: 'true' }";
+    let project = Project::new(Store { bugs, keys, message: "panic: the buffer is full", ..CORRECT }, "");
+    project.edit("store.yaml", "value-size: 0", "op-timeout: 30s");
+    project
+}
+
 #[test]
 #[ignore = "slow: a run of fixed length has to draw a large value and read it"]
 fn a_large_value_that_the_size_probe_loses_is_a_finding() {
-    let project = Project::new(
-        Store { bugs: "truncates", keys: "recovery: 30s\nleader: { get: /leader, has: 'true' }", ..CORRECT },
-        "",
-    );
-    project.edit("store.yaml", "value-size: 0", "op-timeout: 30s");
-    let hunt = project.hunt_until(HUNT, SIGTERM, has_finding).exits(1);
+    let hunt = probed("truncates").hunt_until(HUNT, SIGTERM, has_finding).exits(1);
     hunt.prints("No fault was needed").prints("the store acknowledged a value of");
+}
+
+#[test]
+#[ignore = "slow: a run of fixed length has to draw a large value"]
+fn a_crash_at_a_large_value_is_a_finding_unless_the_store_holds_no_text() {
+    let hunt = probed("crashes-at-long-value").hunt_until(HUNT, SIGTERM, has_finding).exits(1);
+    hunt.prints("The store said: panic: the buffer is full").prints("a node crashed at a value of 1000");
+
+    let project = probed("crashes-at-text");
+    let has_probed = |result: &Value| result["remarks"].to_string().contains("a node crashed");
+    project.hunt_until(HUNT, SIGTERM, has_probed).exits(130).prints("an empty value and a short text");
+    assert_eq!(project.result()["findings"], json!([]));
 }
 
 #[test]

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use episodes::calibration::{self, Calibration};
 use episodes::strategy::Strategy;
 use episodes::subject::FaultSource;
-use episodes::value_sizes::{Probed, ValueRange};
+use episodes::value_sizes::{Probed, SizeHarm, ValueRange};
 use rundir::plan::{Demands, Plan, StartCopy};
 use rundir::{EndRecord, Phase};
 use runs::StoreMatch;
@@ -206,14 +206,14 @@ impl Hunt<'_> {
         let Some(probe) = self.measure(Strategy::Calibration, job).await? else { return Ok(()) };
         match self.search.subject.probed_values(&probe.judged) {
             Probed::Nothing => {}
-            Probed::Crash => self.remark(
-                "a node crashed while the hunt tried empty and large values, so it uses only the sizes that the store file states. \
+            Probed::CrashAtText => self.remark(
+                "a node crashed while the hunt tried an empty value and a short text, so it uses only the sizes that the store file states. \
                  To make such a crash a finding, state `limits: { value-size: 4MiB }` under `client`",
             ),
-            Probed::Sizes { range, lost_bytes } => {
+            Probed::Sizes { range, harm } => {
                 self.use_values(range);
-                if let Some(bytes) = lost_bytes {
-                    self.confirm_loss(bytes).await?;
+                if let Some(harm) = harm {
+                    self.confirm(harm).await?;
                 }
             }
         }
@@ -226,10 +226,17 @@ impl Hunt<'_> {
         self.state().summary.scope.list_values(&self.subject());
     }
 
-    async fn confirm_loss(&self, bytes: u64) -> Result<(), Failure> {
+    async fn confirm(&self, harm: SizeHarm) -> Result<(), Failure> {
+        let (SizeHarm::Loss(bytes) | SizeHarm::Crash(bytes)) = harm;
         let size = units::bytes_text(bytes);
+        let what = match harm {
+            SizeHarm::Loss(_) => {
+                format!("the store acknowledged a value of {size}, and did not return it intact")
+            }
+            SizeHarm::Crash(_) => format!("a node crashed at a value of {size}"),
+        };
         self.remark(format!(
-            "the store acknowledged a value of {size}, and did not return it intact. The episodes use smaller values. If that size is \
+            "{what}. The episodes use smaller values. If that size is \
              beyond what the store or its client program supports, state `limits: {{ value-size: SIZE }}` under `client`"
         ));
         let (suite, text) = self.subject().with_values_of(bytes)?;
