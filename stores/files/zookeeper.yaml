@@ -75,5 +75,5 @@ hunt: { nodes: [1, 5] }
 
 client:
   port: 2181
-  program: python3 zookeeper-client.py
+  program: python3 -S zookeeper-client.py
   calls: [read, local-read, write, cas, append, acquire, release, fenced-write, grant-lease, renew-lease]
