@@ -8,9 +8,16 @@ use vocabulary::{Key, Op, Outcome, ProcessId, Reply};
 use crate::step::{Context, Step, Workload};
 
 /// The kinds that can run beside another one. All their keys begin with this text and a digit.
-/// A counter cannot, because one increment makes `lost-commits` take every key of the history for a counter.
-const KEY_PREFIXES: [(&str, &str); 5] =
-    [("set", "s"), ("append", "l"), ("lock", "k"), ("watch", "w"), ("lease", "lease-")];
+const KEY_PREFIXES: [(&str, &str); 8] = [
+    ("set", "s"),
+    ("append", "l"),
+    ("counter", "c"),
+    ("lock", "k"),
+    ("queue", "q"),
+    ("log", "g"),
+    ("watch", "w"),
+    ("lease", "lease-"),
+];
 
 /// The kinds that can be further workloads.
 pub fn further_kinds() -> impl Iterator<Item = &'static str> {

@@ -98,7 +98,8 @@ impl Power {
     }
 
     /// The power of two histories together.
-    pub(crate) fn and(self, other: Power) -> Power {
+    #[must_use]
+    pub fn and(self, other: Power) -> Power {
         Power { tried: self.tried + other.tried, refuted: self.refuted + other.refuted }
     }
 }

@@ -128,14 +128,13 @@ fn property(
         let verdict = undecided(format!("this raftcheck knows no property called {}", check.check));
         return timed(check, suite, begun, verdict);
     };
-    let run = Run {
-        history: &mixed::calls_for(kind.name, suite, &recorded.history),
-        final_reads_from: recorded.final_reads_from(),
-        trace,
-        convergence_ns: suite.convergence_ns(),
-        disturbances: &leases::disturbances(suite, recorded),
-    };
-    let verdict = match (kind.judge)(&run, &check.settings, &budget) {
+    let disturbances = &leases::disturbances(suite, recorded);
+    let (final_reads_from, convergence_ns) = (recorded.final_reads_from(), suite.convergence_ns());
+    let verdict = mixed::verdict(kind.name, suite, &recorded.history, |history| {
+        let run = Run { history, final_reads_from, trace, convergence_ns, disturbances };
+        (kind.judge)(&run, &check.settings, &budget)
+    });
+    let verdict = match verdict {
         // Incomplete evidence can still prove a violation. It can never prove that there is none.
         Verdict::Violated(found) => Verdict::Violated(proof::restate(kind.name, found, recorded)),
         Verdict::Inconclusive(cause) => {

@@ -1,12 +1,13 @@
 //! Judges a run with several workloads.
 //!
-//! Invariant: a check sees only the keys of the workloads that it is for. It would take an expired lease for a lost write.
+//! Invariant: a check sees only the keys of the workloads that it is for, and one workload at a time. It would take an expired
+//! lease for a lost write, and a register for a counter.
 
 use std::borrow::Cow;
 
-use checker::history::Recording;
+use checker::history::{Operation, Recording};
 use checker::properties;
-use checker::verdict::{Cause, Verdict};
+use checker::verdict::{Cause, Coverage, Power, Verdict};
 use rundir::plan::Plan;
 use suite::Suite;
 
@@ -15,10 +16,60 @@ use crate::{Check, Item, Omission};
 /// The part of a history that a check judges.
 pub(super) fn calls_for<'h>(check: &str, suite: &Suite, history: &'h Recording) -> Cow<'h, Recording> {
     if suite.workload.also.is_empty() {
-        Cow::Borrowed(history)
-    } else {
-        Cow::Owned(history.on_keys(|key| suite.workload.is_judged_by(check, key)))
+        return Cow::Borrowed(history);
     }
+    let kinds = suite.workload.judged_by(check);
+    Cow::Owned(history.on_keys(|key| kinds.contains(&suite.workload.kind_of(key))))
+}
+
+/// The verdict of a check on all workloads that it is for: the first violation, or else the first verdict that is inconclusive.
+/// A check that holds says what it has examined of each workload.
+pub(super) fn verdict(
+    check: &str,
+    suite: &Suite,
+    history: &Recording,
+    judge: impl Fn(&Recording) -> Verdict,
+) -> Verdict {
+    let kinds = suite.workload.judged_by(check);
+    if kinds.len() < 2 {
+        return judge(&calls_for(check, suite, history));
+    }
+    let (mut all, mut counts, mut undecided) = (Coverage::default(), Vec::new(), None);
+    for kind in kinds {
+        match judge(&history.on_keys(|key| suite.workload.kind_of(key) == kind)) {
+            violated @ Verdict::Violated(_) => return violated,
+            Verdict::Inconclusive(cause) => undecided = undecided.or(Some(cause)),
+            Verdict::Holds(part) => {
+                all.examined += part.examined;
+                counts.push(format!("{} of `{kind}`", part.examined));
+                all.remarks.extend(part.remarks.iter().map(|remark| format!("in `{kind}`, {remark}")));
+                all.power = all.power.into_iter().chain(part.power).reduce(Power::and);
+                all.unit = part.unit;
+            }
+        }
+    }
+    all.remarks.insert(0, counts.join(", "));
+    undecided.map_or(Verdict::Holds(all), Verdict::Inconclusive)
+}
+
+/// The workloads that no check of the suite judges, or that have no answered call.
+pub(super) fn unjudged_workloads(suite: &Suite, history: &Recording) -> Vec<Omission> {
+    let workload = &suite.workload;
+    let omission = |kind: &str| {
+        let check = *workloads::find(kind)?.checks.first()?;
+        let is_answered =
+            |call: Operation<'_>| call.reply().is_some() && workload.kind_of(call.op.key()) == kind;
+        let why = if suite.checks.iter().all(|used| !workload.judged_by(&used.check).contains(&kind)) {
+            format!("Add `{check}` to `checks`")
+        } else if history.operations().any(is_answered) {
+            return None;
+        } else {
+            "None of its calls succeeded".to_owned()
+        };
+        let why = format!("not checked: the workload `{kind}`. {why}");
+        Some(Omission::unjudged(Item::PartOfCheck(check.to_owned()), why))
+    };
+    workload.kinds().filter(|_| !workload.also.is_empty()).filter_map(omission).collect()
 }
 
 /// A hunt may spread a few calls over many workloads. A check that they leave without evidence is then reported as not checked,
@@ -48,7 +99,6 @@ pub(super) fn drop_idle_checks(plan: &Plan, checks: &mut Vec<Check>) -> Vec<Omis
 
 #[cfg(test)]
 mod tests {
-    use checker::verdict::Coverage;
     use rundir::plan::Demands;
 
     use super::*;

@@ -48,7 +48,6 @@ pub use entries::{
 };
 pub use fit::takes_leader_out;
 pub use language::{Bilingual, Language};
-pub use mixed::judges;
 pub use model::{
     BoundComparison, CheckUse, DataPlace, Expect, FaultOrder, FaultPlan, FaultStep, FaultUse, RuleUse,
     SCRIPTED, SEED, Suite, SuiteFile, SystemUse, Threshold, WHEN, WorkloadUse, without_idle_heals,

@@ -5,11 +5,6 @@ use checker::params::Params;
 
 use crate::model::WorkloadUse;
 
-/// Whether a check judges the calls of this kind of workload.
-pub fn judges(check: &str, kind: &str) -> bool {
-    workloads::find(kind).is_some_and(|kind| [kind.checks, kind.optional_checks].concat().contains(&check))
-}
-
 impl WorkloadUse {
     /// Each workload with its settings, the first one first.
     pub fn parts(&self) -> impl Iterator<Item = (&str, &Params)> {
@@ -21,8 +16,20 @@ impl WorkloadUse {
         self.parts().map(|(kind, _)| kind)
     }
 
-    /// Whether a check is about the calls on this key.
-    pub fn is_judged_by(&self, check: &str, key: &Key) -> bool {
-        self.kinds().nth(workloads::owner(self.kinds(), key)).is_some_and(|kind| judges(check, kind))
+    /// The workload that has this key.
+    pub fn kind_of(&self, key: &Key) -> &str {
+        self.kinds().nth(workloads::owner(self.kinds(), key)).unwrap_or(&self.kind)
+    }
+
+    /// The workloads whose calls a check judges: those that have it by default, or else those that allow it.
+    /// So `linearizable` does not demand a FIFO order of a queue that runs beside registers.
+    pub fn judged_by(&self, check: &str) -> Vec<&str> {
+        let with = |checks_of: fn(&workloads::WorkloadKind) -> &[&str]| {
+            let has =
+                |kind: &&str| workloads::find(kind).is_some_and(|kind| checks_of(kind).contains(&check));
+            Vec::from_iter(self.kinds().filter(has))
+        };
+        let by_default = with(|kind| kind.checks);
+        if by_default.is_empty() { with(|kind| kind.optional_checks) } else { by_default }
     }
 }

@@ -3,24 +3,27 @@
 use serde_json::Value;
 
 use crate::support::twin::{Finished, LEADER, Twin, twin};
-use crate::support::{json_lines, verdict};
+use crate::support::{Place, json_lines, verdict};
 
 /// A run without any fault would be vacuous.
 const SLOW_CLIENTS: &str = "network: { target: n1, links: clients, delay: 1ms }";
 
 const WORKLOADS: &str = "register, keys: 1, mix: { read: 3, write: 1 }, \
-    also: [set, lock, watch: { keys: 1, mix: { change: 3, watch: 1 } }, lease: { ttl: 2s, renewed: 0 }]";
+    also: [set, lock, queue, log, watch: { keys: 1, mix: { change: 3, watch: 1 } }, lease: { ttl: 2s, renewed: 0 }]";
+
+const CHECKS: [&str; 4] = ["linearizable", "mutual-exclusion", "watch-order", "lease-expiry"];
 
 fn with_all_workloads() -> Twin {
     let steps =
         [&[SLOW_CLIENTS][..], &["wait: write"; 150], &["wait: 2500ms"], &["wait: write"; 50]].concat();
-    twin(WORKLOADS).clients(5).faults(&steps)
+    // `linearizable` judges the registers, and must not demand an order of the queue.
+    twin(WORKLOADS).habits("unordered").clients(7).faults(&steps)
 }
 
 #[test]
 fn leases_that_expire_beside_other_workloads_are_no_lost_writes() {
     let run = with_all_workloads().run().exits(0);
-    for check in ["linearizable", "lost-commits", "mutual-exclusion", "watch-order", "lease-expiry"] {
+    for check in [&CHECKS[..], &["lost-commits", "delivery", "log-order"]].concat() {
         assert_eq!(verdict(&run.judged, check), "holds", "{check}: {}", run.done);
     }
     let remarks = run.judged["remarks"].to_string();
@@ -33,9 +36,29 @@ fn leases_that_expire_beside_other_workloads_are_no_lost_writes() {
 #[test]
 fn each_of_several_workloads_catches_its_own_bug() {
     let run = with_all_workloads().bugs("stale+skips+token-falls+drops-short-leases").run().exits(1);
-    for check in ["linearizable", "mutual-exclusion", "watch-order", "lease-expiry"] {
+    for check in CHECKS {
         assert_eq!(verdict(&run.judged, check), "violated", "{check}: {}", run.done);
     }
+}
+
+/// One model for all keys would take the registers for counters.
+#[test]
+fn registers_and_counters_are_judged_apart() {
+    let steps = [&[SLOW_CLIENTS][..], &["wait: write"; 40]].concat().join(", ");
+    let suite = format!(
+        "version: 1\nname: short\nsystem: {{ use: raftkv, nodes: 3, data: memory }}\nduration: 4m\nquiesce: 30s\n\
+         workload: {{ kind: register, clients: 2, op-timeout: 30s, also: [counter] }}\n\
+         faults: {{ within: 60s, steps: [{steps}] }}\n"
+    );
+    Place::new().run(&suite, &[]).exits(0).prints("of `counter`");
+}
+
+#[test]
+fn a_pass_names_the_workload_that_its_checks_leave_out() {
+    let store =
+        twin("register, mix: { read: 1, write: 1 }, also: [lock]").clients(2).suite("checks: [linearizable]");
+    let run = store.faults(&[&[SLOW_CLIENTS][..], &["wait: write"; 30]].concat()).run().exits(0);
+    run.notes("not checked: the workload `lock`. Add `mutual-exclusion` to `checks`");
 }
 
 /// The calls of a run that no client of its workload has made.

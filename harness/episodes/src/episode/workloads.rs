@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use checker::params::Params;
 use rand::seq::IndexedRandom;
 use rand_chacha::ChaCha12Rng;
-use suite::{Suite, judges};
+use suite::Suite;
 
 use super::Guide;
 use crate::grown::Start;
@@ -51,7 +51,7 @@ fn mixed(drawn: &Suite, bases: &[&Suite]) -> Suite {
     let is_register = |base: &&Suite| base.workload.kind == "register";
     let mut suite =
         [drawn].into_iter().chain(bases.iter().copied()).find(is_register).unwrap_or(drawn).clone();
-    // Beside other workloads, so many acquires can time out that the episode is vacuous.
+    // With a small share of the rate, a holder keeps its lock for seconds, and nearly all other acquires fail.
     for base in bases.iter().filter(|base| base.workload.kind != "lock") {
         let kind = &base.workload.kind;
         if workloads::further_kinds().any(|further| further == kind)
@@ -68,7 +68,8 @@ fn mixed(drawn: &Suite, bases: &[&Suite]) -> Suite {
 /// The suite with each of its workloads alone, without the checks of the others. With a check of calls, only the workloads
 /// that it judges get one. With any other check, only the first workload does.
 pub fn single_workloads(mixed: &Suite, check: Option<&str>) -> Vec<Suite> {
-    let is_of_calls = |check: &str| mixed.workload.kinds().any(|kind| judges(check, kind));
+    let judges = |check: &str, kind: &str| mixed.workload.judged_by(check).contains(&kind);
+    let is_of_calls = |check: &str| !mixed.workload.judged_by(check).is_empty();
     let is_wanted = |kind: &str| match check {
         Some(check) if is_of_calls(check) => judges(check, kind),
         Some(_) => kind == mixed.workload.kind,
@@ -113,20 +114,19 @@ mod tests {
         }
     }
 
-    /// One increment would make `lost-commits` take the registers for counters, and so accuse a correct store.
     #[test]
-    fn a_counter_shares_no_run_and_the_reader_says_why_it_refuses_further_workloads() {
+    fn all_workloads_but_locks_share_a_run_and_the_reader_says_why_it_refuses_further_workloads() {
         let subject = Subject::from_store("raftkv", &[], &suite::vocabulary()).unwrap();
         let guide = Guide { has_all_workloads: true, ..Guide::default() };
         for seed in 0..20 {
             let suite = episode::draw(&subject, seed, &guide, &SearchOptions::TUNED).unwrap().unwrap().suite;
             let kinds = Vec::from_iter(suite.workload.kinds());
-            assert!(kinds == ["counter"] || kinds == ["register", "set", "append"], "{kinds:?}");
+            assert_eq!(kinds, ["register", "set", "append", "counter"]);
         }
         for (workload, why) in [
-            ("register, also: [counter]", "further workload"),
+            ("register, also: [echo]", "further workload"),
             ("register, also: [set, set]", "further workload"),
-            ("counter, also: [set]", "runs only alone"),
+            ("unique-ids, also: [set]", "runs only alone"),
             ("register, clients: 1, also: [set]", "each workload needs a client"),
         ] {
             let head = "version: 1\nname: x\nsystem: { use: raftkv, nodes: 3 }\nduration: 1s";

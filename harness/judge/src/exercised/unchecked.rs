@@ -25,7 +25,7 @@ use super::{Exercised, Item, NotTested, Omission};
 use crate::evidence::RecordedRun;
 use crate::judged::{Check, Judged};
 use crate::limitations::{self, Effect, Unseen};
-use crate::{RECOVERS, Resource, leases, recovery, reported};
+use crate::{RECOVERS, Resource, leases, mixed, recovery, reported};
 
 /// Faults alone can keep a few calls of a function from succeeding.
 const CALLS_MIN: u64 = 10;
@@ -56,6 +56,9 @@ pub(crate) fn omissions(
     if recorded.history_spent.is_none() {
         omissions.extend(unread_replicas(suite, &facts, recorded, checks).map(of_check(CONVERGES)));
         omissions.extend(functions_without_success(suite, recorded));
+        if !plan.demands.is_kept_suite {
+            omissions.extend(mixed::unjudged_workloads(suite, &recorded.history));
+        }
         omissions.extend(leases::unchecked(suite, recorded).into_iter().map(of_check(LEASE_EXPIRY)));
     }
     omissions
