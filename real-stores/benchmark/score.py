@@ -20,7 +20,7 @@ from pathlib import Path
 import debian_sid
 import known_bugs
 from known_bugs import Bug, Catalogue, Group, Subject
-from table import Result, Score
+from table import Result, Score, shares
 
 SUITES = Path(__file__).resolve().parents[1] / "runs"
 
@@ -186,11 +186,36 @@ def check_suites(options: argparse.Namespace, known: Catalogue) -> int:
     return 1 if problems or not bugs else 0
 
 
+def results_of(options: argparse.Namespace, known: Catalogue, hunts: Path) -> dict[str, Result]:
+    """Installs and hunts each chosen subject once, as far as the options ask for that."""
+    results = {}
+    for subject in known.subjects:
+        if options.only and not subject.selectors & set(options.only):
+            continue
+        prefix, folder = prefix_of(options, subject), hunts / subject.name
+        if not options.results_only:
+            try:
+                warning = install(subject, prefix)
+            except (Failed, OSError) as error:
+                results[subject.name] = Result(problem=f"cannot be installed: {error}")
+                print(f"{subject.name}: {results[subject.name].problem}", file=sys.stderr)
+                continue
+            print(f"{subject.name}: {warning or 'installed'}", *settings(subject, prefix), file=sys.stderr)
+            if options.install_only:
+                continue
+            print(f"{subject.name}: hunting for {options.time}", file=sys.stderr)
+            hunt(options, subject, [subject.store, "--keep-going", "--for", options.time], folder, warning)
+            reduce_unmatched(options, known, subject, folder)
+        results[subject.name] = read(folder)
+    return results
+
+
 def parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     add = parser.add_argument
     add("--raftcheck", default="raftcheck", metavar="PATH", help="the program that hunts (default: %(default)s)")
     add("--for", dest="time", default="10m", help="how long to hunt each subject (default: %(default)s)")
+    add("--hunts", type=int, default=1, help="how often to hunt each subject. The first hunts give the table and the exit code")
     add("--shrink-for", default="2m", metavar="TIME", help="how long to shrink an unmatched finding (default: %(default)s)")
     add("--jobs", type=int, help="how many episodes run in parallel (default: that of raftcheck)")
     only = "`current`, `old`, stores or subjects, such as nats or nats-2.9.10 (default: `scored`)"
@@ -227,29 +252,14 @@ def main(arguments: list[str]) -> int:
         options.only = ["scored"]
 
     work = options.work.resolve()
-    results = {}
-    for subject in known.subjects:
-        if options.only and not subject.selectors & set(options.only):
-            continue
-        prefix, folder = prefix_of(options, subject), work / "hunts" / subject.name
-        if not options.results_only:
-            try:
-                warning = install(subject, prefix)
-            except (Failed, OSError) as error:
-                results[subject.name] = Result(problem=f"cannot be installed: {error}")
-                print(f"{subject.name}: {results[subject.name].problem}", file=sys.stderr)
-                continue
-            print(f"{subject.name}: {warning or 'installed'}", *settings(subject, prefix), file=sys.stderr)
-            if options.install_only:
-                continue
-            print(f"{subject.name}: hunting for {options.time}", file=sys.stderr)
-            hunt(options, subject, [subject.store, "--keep-going", "--for", options.time], folder, warning)
-            reduce_unmatched(options, known, subject, folder)
-        results[subject.name] = read(folder)
+    results = results_of(options, known, work / "hunts")
     if options.install_only:
         return 1 if results else 0
     score = Score(known, results)
+    further = [Score(known, results_of(options, known, work / f"hunts-{number}")) for number in range(2, options.hunts + 1)]
     print(score.markdown())
+    if further:
+        print(f"\n{shares([score, *further])}")
     if len(score.found()) < floor:
         print(f"The score is {len(score.found())}, which is below the floor of {floor}.", file=sys.stderr)
         return 1

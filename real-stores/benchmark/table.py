@@ -3,6 +3,7 @@
 import re
 from collections import Counter
 from dataclasses import dataclass, field
+from statistics import fmean
 
 from known_bugs import HANDY_STEPS, WARNING, Bug, Catalogue, Group
 
@@ -50,6 +51,16 @@ def report(bug: Bug) -> str:
         return "by design" if bug.by_design else "no report known"
     label = re.sub(r".*/([^/]+)/(?:issues|pull)/(\d+)$", r"\1#\2", bug.report).rsplit("/", 1)[-1]
     return f"{'by design, ' if bug.by_design else ''}[{label}]({bug.report})"
+
+
+def by_origin(bugs: list[Bug]) -> dict[str, list[Bug]]:
+    """The bugs under the names of their scores."""
+    origins = {
+        "Reported by others": [bug for bug in bugs if bug.report and not bug.untuned],
+        "Reported by others, and never used to tune the search": [bug for bug in bugs if bug.untuned],
+        "Known only from our own runs": [bug for bug in bugs if not bug.report],
+    }
+    return {name: own for name, own in origins.items() if own}
 
 
 class Score:
@@ -163,14 +174,9 @@ class Score:
         most = max((findings(self.groups(bug, v)) for bug in self.bugs for v in bug.versions), default=0)
         shown = [group for _, group, _ in self.traced if group.id == group.reported_as and group.weight != WARNING]
         handy = sum(group.is_handy for group in shown)
-        origins = {
-            "Reported by others": [bug for bug in sought if bug.report and not bug.untuned],
-            "Reported by others, and never used to tune the search": [bug for bug in sought if bug.untuned],
-            "Known only from our own runs": [bug for bug in sought if not bug.report],
-        }
         return [
             f"* Bugs found that are not by design: {len(found)} of {len(sought)}, in {stores}",
-            *(f"  * {name}: {sum(bug in found for bug in bugs)} of {len(bugs)}" for name, bugs in origins.items() if bugs),
+            *(f"  * {name}: {sum(bug in found for bug in bugs)} of {len(bugs)}" for name, bugs in by_origin(sought).items()),
             f"* Wrong answers or lost writes among them: {len(wrong)}",
             *self.held_back_total(),
             f"* Findings whose suite has at most {HANDY_STEPS} steps, and fails at least half of its runs: {handy} of {len(shown)}",
@@ -193,3 +199,19 @@ class Score:
             if lines:
                 parts += [f"### {title}", "\n".join(lines)]
         return "\n\n".join(parts)
+
+
+def shares(scores: list[Score]) -> str:
+    """Counts each bug by the share of the scores that found it, among those that sought it. The scores have the same subjects."""
+
+    def outcomes(bug: Bug) -> list[bool]:
+        return [bool(score.groups(bug, *bug.versions)) for score in scores if score.sought(bug)]
+
+    def total(bugs: list[Bug]) -> str:
+        return f"{sum(fmean(outcomes(bug)) for bug in bugs):.1f} of {len(bugs)}"
+
+    named, held_back = ([bug for bug in bugs if bug.counts and outcomes(bug)] for bugs in (scores[0].bugs, scores[0].held_back))
+    rows = [f"| {bug.store} | {report(bug)} | {sum(outcomes(bug))} of {len(outcomes(bug))} |" for bug in named]
+    origins = by_origin(named) | ({"Held back": held_back} if held_back else {})
+    totals = [f"* {name}: {total(bugs)}" for name, bugs in origins.items()]
+    return "\n".join(["### Shares of the hunts", "", "| store | report | found by |", "|---|---|---|", *rows, "", *totals])

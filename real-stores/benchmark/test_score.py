@@ -245,6 +245,13 @@ class Command(unittest.TestCase):
         self.assertEqual(code, 0)
         self.assertIn("* kv-1: hunted for 5 s, 2 episodes, 0 faults, 1 finding (kv is 1.1, not 1)\n* kv-2: no result", text)
 
+    def test_a_bug_counts_by_the_share_of_the_hunts_with_a_verdict_that_found_it(self):
+        self.run_score("--only", "kv-1", "--hunts", "3")
+        self.run_score("--only", "kv-1", needs=["clock"])
+        _, text = self.run_score("--only", "kv-1", "--hunts", "4", "--results-only")
+        self.assertIn("| kv | [kv#7](https://example.org/team/kv/issues/7) | 2 of 3 |", text)
+        self.assertIn("\n* Reported by others: 0.7 of 1\n* Known only from our own runs: 0.0 of 1", text)
+
     def test_the_scored_subjects_are_the_default_and_fail_below_the_floor(self):
         scored = TEXT.replace('version = "1"', 'version = "1", scored = true', 1)
         for floor, arguments, expected in [(1, [], 0), (2, [], 1), (2, ["--only", "kv-1"], 0), (1, ["--floor", "2"], 1)]:
@@ -310,7 +317,7 @@ class TrackRecord(unittest.TestCase):
         for name in ["current", "old"]:
             whole = (STORES / f"benchmark/scores/{name}.md").read_text().replace("](../../", "](../../real-stores/")
             self.assertTrue(whole.startswith(self.part(PAGE.read_text(), f"{name} versions")))
-            lines = whole.splitlines()
+            lines = whole.partition("### Shares")[0].splitlines()
             _, *rows = [line.strip("| ").split(" | ") for line in lines if line.startswith("| ")]
             shown = [bugs[row[1]] for row in rows]
             self.assertEqual([row[-1] for row in rows], [report(bug) for bug in shown])
