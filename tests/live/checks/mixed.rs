@@ -54,6 +54,14 @@ fn registers_and_counters_are_judged_apart() {
 }
 
 #[test]
+fn a_pass_says_that_no_two_clients_have_asked_for_a_lock() {
+    const NOTE: &str = "not checked: whether a lock excludes others";
+    let with = |clients| twin("lock, keys: 1").clients(clients).run().exits(0);
+    with(1).notes(NOTE);
+    assert!(!with(3).judged["remarks"].to_string().contains(NOTE));
+}
+
+#[test]
 fn a_pass_names_the_workload_that_its_checks_leave_out() {
     let store =
         twin("register, mix: { read: 1, write: 1 }, also: [lock]").clients(2).suite("checks: [linearizable]");

@@ -100,8 +100,10 @@ impl<'c, 'h> Increments<'c, 'h> {
                 return None;
             }
             let bound = if final_sum < least { format!("at least {least}") } else { format!("at most {most}") };
+            // Without decrements, no lost update can make the sum too large.
+            let what = if final_sum > most && possible.down == 0 { "excess update" } else { "lost update" };
             let summary = format!(
-                "lost update: a read of {} saw {seen}, so the final sum must be {bound}, but a final read saw {final_sum}",
+                "{what}: a read of {} saw {seen}, so the final sum must be {bound}, but a final read saw {final_sum}",
                 read.op.key()
             );
             Some(violated(summary, &[read, last]))

@@ -9,7 +9,7 @@ use checker::history::{Outcome, visible};
 use checker::params::Param;
 use checker::properties;
 use checker::properties::names::{
-    COMMIT_ADVANCES, CONVERGES, ISOLATION, LEASE_EXPIRY, LINEARIZABLE, LOG_ORDER,
+    COMMIT_ADVANCES, CONVERGES, ISOLATION, LEASE_EXPIRY, LINEARIZABLE, LOG_ORDER, MUTUAL_EXCLUSION,
 };
 use checker::verdict::Verdict;
 use rundir::layout::RunDir;
@@ -56,6 +56,7 @@ pub(crate) fn omissions(
     if recorded.history_spent.is_none() {
         omissions.extend(unread_replicas(suite, &facts, recorded, checks).map(of_check(CONVERGES)));
         omissions.extend(functions_without_success(suite, recorded));
+        omissions.extend(uncontended_locks(recorded, checks).map(of_check(MUTUAL_EXCLUSION)));
         if !plan.demands.is_kept_suite {
             omissions.extend(mixed::unjudged_workloads(suite, &recorded.history));
         }
@@ -209,6 +210,17 @@ fn unread_replicas(
             stores::ids::list(&unread)
         )
     })
+}
+
+/// A store that grants every acquire looks correct until two clients ask for one lock.
+fn uncontended_locks(recorded: &RecordedRun, checks: &[Check]) -> Option<String> {
+    let mut acquires = recorded.history.operations().filter(|call| call.op.name() == "acquire").peekable();
+    acquires.peek()?;
+    let mut first_to_ask = BTreeMap::new();
+    let is_contended =
+        acquires.any(|call| *first_to_ask.entry(call.op.key()).or_insert(call.process) != call.process);
+    (holds(checks, MUTUAL_EXCLUSION) && !is_contended)
+        .then(|| "not checked: whether a lock excludes others. No two clients asked for the same lock, so raise `clients`".to_owned())
 }
 
 /// The calls of one function of the clients.

@@ -62,7 +62,6 @@ impl<'v> WorkloadSection<'v> {
             (scripted == HasSteps::Yes, "a scenario has only one workload"),
             (system.entry.is_some_and(|store| store.facts.converges_ns.is_some()), "this store `converges`"),
             (!workloads::takes_further_kinds(first), "this kind of workload runs only alone"),
-            (self.clients.is_some_and(|clients| clients <= list.len()), "each workload needs a client"),
         ];
         if let Some((_, why)) = obstacles.iter().find(|(applies, _)| *applies) {
             let message = format!("`also` is not possible: {why}");
@@ -70,6 +69,10 @@ impl<'v> WorkloadSection<'v> {
                 Diagnostic::new(also.key_place.clone(), message)
                     .help("give each workload a suite of its own"),
             );
+        }
+        if self.clients.is_some_and(|clients| clients <= list.len()) {
+            let help = format!("write `clients: {}`, or more", list.len() + 1);
+            out.push(Diagnostic::new(also.key_place.clone(), "each workload needs a client").help(help));
         }
         let mut left = Vec::from_iter(workloads::further_kinds().filter(|kind| *kind != first));
         let mut read_one = |item| {
