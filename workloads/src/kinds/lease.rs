@@ -74,6 +74,7 @@ fn build(params: &Params, clients: usize, seed: u64) -> Result<Box<dyn Workload>
         renewed_max: settings::count(params, RENEWED)? as usize,
         granted: vec![Vec::new(); clients],
         expired: vec![VecDeque::new(); clients],
+        has_just_renewed: vec![false; clients],
         open: BTreeMap::new(),
     }))
 }
@@ -87,6 +88,8 @@ struct Leases {
     granted: Vec<Vec<Granted>>,
     /// For each client, the last leases that its reads have found gone, the newest first.
     expired: Vec<VecDeque<Lease>>,
+    /// For each client, whether its last call was a renewal.
+    has_just_renewed: Vec<bool>,
     /// The client and the time of each open call.
     open: BTreeMap<ProcessId, Context>,
 }
@@ -107,10 +110,15 @@ impl Granted {
 }
 
 impl Leases {
-    /// The most urgent renewal of a client, if one is due.
+    /// A renewal of a client, if one is due. None follows another, because under a quiet load there would be no other calls.
+    /// A client that cannot keep all its leases then keeps the freshest one.
     fn renewal(&mut self, cx: &Context) -> Option<Op> {
+        if std::mem::take(&mut self.has_just_renewed[cx.client]) {
+            return None;
+        }
         let due = self.granted[cx.client].iter_mut().filter(|granted| granted.is_due(cx.now_ns));
-        let granted = due.min_by_key(|granted| granted.sent_ns)?;
+        let granted = due.max_by_key(|granted| granted.sent_ns)?;
+        self.has_just_renewed[cx.client] = true;
         granted.sent_ns = cx.now_ns;
         granted.renewals_left -= 1;
         Some(granted.lease.renew())
@@ -202,6 +210,22 @@ mod tests {
             (now_ns, op)
         };
         (0..1200).map(|turn| turn * SECOND_NS / 20).map(call).collect()
+    }
+
+    #[test]
+    fn a_slow_client_still_grants_and_reads() {
+        let mut workload = build(&testing::defaults(&KIND), 1, 7).unwrap();
+        let calls = Vec::from_iter((0..60).map(|second| {
+            match workload.next(&Context { client: 0, process: ProcessId(0), now_ns: second * SECOND_NS }) {
+                Step::Call(op) => op,
+                other => panic!("{other:?}"),
+            }
+        }));
+        let count = |name| calls.iter().filter(|op| op.name() == name).count();
+        assert!(
+            count(RENEW) <= 30 && [GRANT, RENEW, "read"].into_iter().all(|name| count(name) >= 5),
+            "{calls:?}"
+        );
     }
 
     #[test]
