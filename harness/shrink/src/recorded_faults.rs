@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use checker::params::Param;
+use checker::verdict::Verdict;
 use episodes::fault_patterns::{WITHIN_FAILOVERS, round};
 use judge::{AUDIT, Check, NODES_STAY_UP, RECOVERS};
 use rundir::plan::{Plan, moment_of};
@@ -36,6 +37,8 @@ pub struct RecordedFaults {
     pub(super) hits: Vec<Hit>,
     /// The check that the run has violated.
     pub(super) check: Option<String>,
+    /// The crash point that was hit nearest to the write which the audit has missed.
+    pub(super) suspect: Option<String>,
     /// The wall-clock time that the run took.
     pub(super) took: Duration,
 }
@@ -61,6 +64,7 @@ impl RecordedFaults {
             played_max,
             hits: Vec::new(),
             check: None,
+            suspect: None,
             took,
         }
     }
@@ -114,6 +118,7 @@ impl RecordedFaults {
         Ok(Self {
             played_max: whole.faults() * whole.turns() as usize,
             check: Some(name.to_owned()),
+            suspect: point_near_missed_write(recorded, check),
             hits: kills::hits(&recorded.dir, plan, until),
             took: Duration::from_nanos(end.or(recorded.time_of(check)).unwrap_or(0))
                 / plan.suite.system.speed,
@@ -123,6 +128,14 @@ impl RecordedFaults {
             turns_max,
         })
     }
+}
+
+/// The audit sees a loss long after it happened, but its evidence begins with the write.
+fn point_near_missed_write(recorded: &Recorded, check: &Check) -> Option<String> {
+    let Verdict::Violated(found) = &check.verdict else { return None };
+    let write = found.evidence.first().filter(|_| check.name == AUDIT)?;
+    let nearest = recorded.record.as_ref()?.strikes.iter().min_by_key(|hit| hit.at.abs_diff(write.start))?;
+    Some(nearest.point.clone())
 }
 
 /// The faults that were drawn from a mix, with their times, lengths and seeds.

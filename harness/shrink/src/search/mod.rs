@@ -178,7 +178,8 @@ impl<'a> Search<'a> {
             guesses.insert(1, ("the last fault alone".to_owned(), last));
         }
         let draft = &self.candidate().draft;
-        let sections = sections::alone(&draft.suite, self.recorded_faults.check.as_deref()).into_iter();
+        let RecordedFaults { check, suspect, .. } = self.recorded_faults;
+        let sections = sections::alone(&draft.suite, check.as_deref(), suspect.as_deref()).into_iter();
         // The steps of a scenario are not in its suite.
         let sections =
             sections.filter(|_| draft.scenario.is_none()).map(|(words, suite)| (words, Draft::from(suite)));
