@@ -100,7 +100,11 @@ pub struct OverlapOptions {
     pub single_node_factor: f64,
     /// The weight of the column without a second event, and of that of the crashes.
     pub failure_column_weight: f64,
-    /// The share of windows after which the node runs every action, unless the held activity is an action.
+    /// The weight of the column of an action that has changed no file.
+    pub idle_action_weight: f64,
+    /// An action and another activity that both replace a file can undo each other's work, in many orders. This many tries of their cell count as one.
+    pub conflict_tries: f64,
+    /// The share of windows after which the node runs every action. After a held action, it does so exactly if that was interrupted.
     pub every_action_share: f64,
     /// After n tries, the weight of a cell is divided by (1 + n) to this power.
     pub cell_decay: i32,
@@ -132,6 +136,8 @@ impl OverlapOptions {
         calls_row_weight: 4.0,
         single_node_factor: 0.4,
         failure_column_weight: 3.0,
+        idle_action_weight: 0.2,
+        conflict_tries: 3.0,
         every_action_share: 0.25,
         cell_decay: 3,
         fill_writes_per_window: 3200.0,

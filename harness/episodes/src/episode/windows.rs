@@ -103,15 +103,18 @@ impl Draft<'_> {
             own.push(("pause-length", "2.4T".to_owned()));
             return self.expand_window("$look", own);
         };
-        let has_actions = activity.is_action() || self.chance(options.every_action_share);
+        let (text, (settings, effect)) = match overlap.second.id.as_str() {
+            CRASH_AT => ("$crashes", self.crashes(overlap, options)?),
+            _ => ("$window", self.hold(overlap, options)?),
+        };
+        // After an action that has run to its end, a second run would only repair what it has damaged.
+        let is_interrupted = activity.is_action() && effect != CrashEffect::Hold;
+        let has_actions =
+            is_interrupted || (!activity.is_action() && self.chance(options.every_action_share));
         let actions = self.allowed_actions().filter(|_| has_actions);
         let actions =
             Vec::from_iter(actions.map(|action| format!("{}; wait: 0.2T", action_step(action, "$node"))));
         own.extend([("pause-length", "0.6T".to_owned()), ("every-action", actions.join("; "))]);
-        let (text, settings) = match overlap.second.id.as_str() {
-            CRASH_AT => ("$crashes", self.crashes(overlap, options)?),
-            _ => ("$window", self.hold(overlap, options)?),
-        };
         own.extend(settings);
         if *role == Role::Only {
             own.push(("ending", String::new()));
@@ -131,8 +134,8 @@ impl Draft<'_> {
         Some(steps)
     }
 
-    /// The names of `$window` for a hold with a drawn length and ending.
-    fn hold(&mut self, overlap: &Overlap, options: &OverlapOptions) -> Option<Names> {
+    /// The names of `$window` for a hold with a drawn length, and its drawn ending.
+    fn hold(&mut self, overlap: &Overlap, options: &OverlapOptions) -> Option<(Names, CrashEffect)> {
         let beyond_ttl =
             self.lease_times.map(LeaseTimes::beyond_ttl).filter(|_| self.chance(options.beyond_ttl_share));
         let with_second = self.random.random_range(beyond_ttl.unwrap_or(options.hold_failovers.clone()));
@@ -143,29 +146,32 @@ impl Draft<'_> {
         let endings = options
             .endings
             .map(|(effect, alone, with_second)| (effect, if is_alone { alone } else { with_second }));
-        let how = match self.draw_effect(&endings)? {
+        let effect = self.draw_effect(&endings)?;
+        let how = match effect {
             CrashEffect::Hold => format!("hold, down: {failovers:.1}T"),
             CrashEffect::Error => format!("error, hold: {failovers:.1}T"),
             crash => format!("{}, side: <before|after>, hold: {failovers:.1}T, down: 0.02T", crash.word()),
         };
-        Some(vec![
+        let names = vec![
             ("before-second", overlap.second.before.to_owned()),
             ("until-second", format!("wait: {delay:.1}T")),
             ("the-second", overlap.second.start.clone()),
             ("the-hold", format!("skip: {}, how: {how}", overlap.skip)),
             ("until-released", format!("wait: {:.1}T", with_second + options.after_hold_failovers)),
-        ])
+        ];
+        Some((names, effect))
     }
 
-    /// The names of `$crashes`. The node crashes once at each of the points.
-    fn crashes(&mut self, overlap: &Overlap, options: &OverlapOptions) -> Option<Names> {
+    /// The names of `$crashes`, and the kind of the crashes. The node crashes once at each of the points.
+    fn crashes(&mut self, overlap: &Overlap, options: &OverlapOptions) -> Option<(Names, CrashEffect)> {
         let effect = self.draw_effect(&[(CrashEffect::Kill, 2.0), (CrashEffect::PowerFailure, 1.0)])?;
         let injections = overlap.points.len();
         let failovers = (injections as f64).min(options.crashes_failovers_max);
-        Some(vec![
+        let names = vec![
             ("the-crashes", format!("skip: {}, how: {}, strikes: {injections}", overlap.skip, effect.word())),
             ("until-crashed", format!("after: restart; wait: {:.0}T", failovers - 1.0)),
-        ])
+        ];
+        Some((names, effect))
     }
 
     /// `None` if all of these effects are left out.
@@ -184,8 +190,6 @@ impl Draft<'_> {
 
 #[cfg(test)]
 mod tests {
-    use std::collections::BTreeSet;
-
     use rand::SeedableRng;
     use rand_chacha::ChaCha12Rng;
 
@@ -224,7 +228,6 @@ mod tests {
             earlier_hunts: &nothing,
             this_hunt,
             banned: &[],
-            avoided: const { &BTreeSet::new() },
             fill_writes: 0,
         };
         let (mut aims, mut random, mut rates) = (Aims::default(), ChaCha12Rng::seed_from_u64(1), Vec::new());

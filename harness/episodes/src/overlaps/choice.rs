@@ -1,4 +1,6 @@
 //! Lays the table out from what a hunt has seen, and chooses the windows of an episode. The cells with the fewest tries come first.
+//!
+//! No window avoids the point of a known finding. The ledger keeps its cell from coming again soon, and the other cells may show other bugs there.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -112,8 +114,6 @@ pub struct WindowChooser<'a> {
     pub this_hunt: &'a Ledger,
     /// The faults, actions and events to leave out.
     pub banned: &'a [String],
-    /// The points that have led to a known finding.
-    pub avoided: &'a BTreeSet<String>,
     /// The filler writes after which a node needs a snapshot.
     pub fill_writes: u64,
 }
@@ -170,14 +170,12 @@ impl WindowChooser<'_> {
         random: &mut ChaCha12Rng,
     ) -> Vec<Window> {
         let mut cells = self.layout.cells(self.this_hunt, self.options);
-        cells.retain_mut(|cell| {
-            cell.points.retain(|point| !self.avoided.contains(*point));
+        cells.retain(|cell| {
             let is_dropped =
                 self.this_hunt.tries(&cell.row, cell.second.column()).is_some_and(Tries::is_dropped);
             self.is_allowed(cell.activity)
                 && self.is_allowed(cell.second)
                 && !is_dropped
-                && !cell.points.is_empty()
                 && role.is_none_or(|role| role.shares_cluster_with(cell.role))
         });
         let mut windows = Vec::new();
@@ -204,6 +202,9 @@ impl WindowChooser<'_> {
         let of_second = match cell.second.id.as_str() {
             // Only in these columns does the operation mostly fail, which it can do in several ways.
             CALLS | CRASH_AT => self.options.failure_column_weight,
+            second if self.this_hunt.unseen().contains(&second) && cell.second.is_action() => {
+                self.options.idle_action_weight
+            }
             second => self.breadth(second).sqrt(),
         };
         let of_activity = match cell.activity.id.as_str() {
@@ -213,7 +214,20 @@ impl WindowChooser<'_> {
             activity => self.breadth(activity),
         };
         let of_role = if cell.role == Role::Only { self.options.single_node_factor } else { 1.0 };
-        of_activity * of_role * of_second / cost / (1.0 + tried.max(0.0)).powi(self.options.cell_decay)
+        // The steps of the protocol mostly exclude one another, but an action can run beside any of them.
+        let events = [cell.activity, cell.second];
+        let conflicts = events.iter().any(|event| event.is_action())
+            && events.iter().all(|event| self.replaces_file(&event.id));
+        let due = if conflicts { self.options.conflict_tries } else { 1.0 };
+        due * of_activity * of_role * of_second
+            / cost
+            / (1.0 + tried.max(0.0) / due).powi(self.options.cell_decay)
+    }
+
+    /// Whether an activity renames a file, and ordinary calls do not.
+    fn replaces_file(&self, activity: &str) -> bool {
+        let mut points = self.this_hunt.activities.get(activity).into_iter().flatten();
+        points.any(|point| PointName::of(point).operation == "rename" && !self.is_of_calls(point))
     }
 
     /// An activity with many operations of its own needs many tries.
@@ -281,16 +295,7 @@ mod tests {
         earlier_hunts: &'a Ledger,
         this_hunt: &'a Ledger,
     ) -> WindowChooser<'a> {
-        const NO_POINTS: &BTreeSet<String> = &BTreeSet::new();
-        WindowChooser {
-            options: OPTIONS,
-            layout,
-            earlier_hunts,
-            this_hunt,
-            banned: &[],
-            avoided: NO_POINTS,
-            fill_writes: 0,
-        }
+        WindowChooser { options: OPTIONS, layout, earlier_hunts, this_hunt, banned: &[], fill_writes: 0 }
     }
 
     #[test]
@@ -303,6 +308,15 @@ mod tests {
         let mut all = seen();
         all.add(outline);
         assert_eq!(all.unseen(), ["catch-up", "election", "install", "many-writes", "recovery"]);
+    }
+
+    #[test]
+    fn two_activities_that_replace_files_meet_more_often_than_others() {
+        let (layout, nothing, seen) = (layout(), Ledger::default(), seen());
+        let (mut aims, mut random) = (Aims::default(), ChaCha12Rng::seed_from_u64(1));
+        chooser(&layout, &nothing, &seen).windows(150, None, &mut aims, &mut random);
+        let tries = |column| aims.cells.tries("compact at a follower", column).unwrap_or_default().done;
+        assert!(tries("compact") > 2 * tries("reset").max(tries("election")), "{:?}", aims.cells);
     }
 
     #[test]

@@ -91,7 +91,7 @@ impl Hunt<'_> {
                 self.add_pattern(&mut guide, turn)
             }
             Strategy::Windows => {
-                guide.windows = self.windows(&guide, &avoided.points, random);
+                guide.windows = self.windows(&guide, random);
                 let first = guide.windows.first()?;
                 (guide.has_all_workloads, guide.has_single_node) = (true, first.role == Role::Only);
                 // A look at a grown cluster would see operations that a new one never makes.
@@ -161,7 +161,7 @@ impl Hunt<'_> {
         }
     }
 
-    fn windows(&self, guide: &Guide, avoided: &BTreeSet<String>, random: &mut ChaCha12Rng) -> Vec<Window> {
+    fn windows(&self, guide: &Guide, random: &mut ChaCha12Rng) -> Vec<Window> {
         let (subject, options, state) = (self.subject(), self.search.options, self.state());
         let mut banned = guide.banned.clone();
         // With too little filler, its windows would be wasted.
@@ -172,7 +172,6 @@ impl Hunt<'_> {
             earlier_hunts: &self.search.coverage.overlaps,
             this_hunt: &state.summary.coverage.overlaps,
             banned: &banned,
-            avoided,
             fill_writes: subject.snapshot_writes_with_restart.or(subject.snapshot_writes).unwrap_or(0),
         };
         let factor = if subject.starts_slowly() { options.episode.slow_start_factor as usize } else { 1 };
