@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use nemesis::traits::FaultClass;
 use rundir::PointName;
 
-use super::cause::{FindingCause, ValueAnomaly};
+use super::cause::{FindingCause, ValueAnomaly, WRONG_VALUE};
 use super::finding::Finding;
 
 /// The findings, the worst first. An occurrence without a cause is a finding of its own.
@@ -88,7 +88,8 @@ pub(super) fn possible_examples(occurrences: &[Finding]) -> Vec<&Finding> {
     possible.retain(|&finding| {
         let Some(cause) = &finding.cause else { return false };
         let classes = Vec::from_iter(cause.fault_classes.keys());
-        !cause.is_distinctive && kinds.insert((&cause.id, cause.anomaly, classes, &cause.workloads))
+        !cause.is_distinctive
+            && kinds.insert((&cause.id, cause.anomaly, classes, &cause.workloads, cause.file()))
     });
     possible
 }
@@ -196,18 +197,28 @@ impl FindingCause {
         has_crash(self) != has_crash(other) && has_own_class(self, other) && has_own_class(other, self)
     }
 
-    /// Whether `other` came after a held or failed file operation, and this after none of that kind, or after only one on another file.
+    /// Whether `other` came after a held or failed file operation, and this after none of that kind, or after one on another file.
     ///
     /// Every window ends with a restart, so a bug that needs only a kill would otherwise hide all that the windows find.
+    /// A wrong value may show long after its window, so each earlier operation of its run counts. Otherwise only the last one does.
     fn differs_by_a_file_operation(&self, other: &FindingCause) -> bool {
         let is_like_own = |class: &str| {
-            let Some(own) = self.point.as_deref().map(PointName::of) else { return false };
-            let has_own_file = other.suspects.iter().any(|suspect| PointName::of(suspect).path == own.path);
-            self.fault_classes.contains_key(class) && (self.faults > 1 || has_own_file)
+            let Some(own) = self.file() else { return false };
+            let has_own_file = if self.symptom == WRONG_VALUE {
+                self.faults > 1 || other.suspects.iter().any(|suspect| PointName::of(suspect).path == own)
+            } else {
+                other.file() == Some(own)
+            };
+            self.fault_classes.contains_key(class) && has_own_file
         };
         let classes = [FaultClass::SLOW_DISK.id, FaultClass::DISK_ERROR.id];
         other.point.is_some()
             && classes.into_iter().any(|class| other.needs.contains(class) && !is_like_own(class))
+    }
+
+    /// The file of its crash point.
+    fn file(&self) -> Option<&str> {
+        Some(PointName::of(self.point.as_deref()?).path)
     }
 
     /// Whether `other` shows a worse loss than this, after a fault that can do that by itself.

@@ -15,7 +15,7 @@ use super::cause::FindingCause;
 use super::finding::Finding;
 use super::id::covers;
 use super::severity::Severity;
-use super::{dedup, steering};
+use super::{dedup, same_cause, steering};
 
 const TUNED: &SearchOptions = &SearchOptions::TUNED;
 
@@ -244,4 +244,24 @@ fn a_bug_that_needs_only_a_kill_hides_nothing_that_came_after_a_held_operation()
     assert_eq!(count(vec![held(), at("sync log", &["disk-error", "kill", "slow-disk"])]), 2);
     let with_one_hold_of = |point| count(vec![at(point, &["slow-disk"]), held()]);
     assert_eq!(["write log", "write db"].map(with_one_hold_of), [1, 2]);
+}
+
+#[test]
+fn holds_of_two_files_keep_a_run_each_under_their_one_id() {
+    let after = |points: &[&str]| {
+        let mut occurrence = finding("lease-expiry", &["slow-disk"], "lease");
+        let cause = occurrence.cause.as_mut().unwrap();
+        cause.suspects = Vec::from_iter(points.iter().map(|point| (*point).to_owned()));
+        cause.is_distinctive = false;
+        (cause.point, cause.faults) = (cause.suspects.first().cloned(), points.len() as u64);
+        occurrence
+    };
+    let occurrences =
+        vec![after(&["sync log"]), after(&["write log", "sync db"]), after(&["sync db", "sync log"])];
+    let [merged] = &same_cause::merge(dedup::findings_of(occurrences))[..] else {
+        panic!("one id is one finding")
+    };
+    let causes = merged.members().filter_map(|member| member.cause.as_ref());
+    let points = Vec::from_iter(causes.map(|cause| (cause.point.as_deref().unwrap(), cause.count)));
+    assert_eq!(points, [("sync log", 2), ("sync db", 1)]);
 }

@@ -1,7 +1,10 @@
 //! Merges findings that have different ids but the same minimal cause, so that one bug is reported once.
 //!
 //! Invariant: merging is a judgement, so it hides nothing. Each merged finding keeps its id, its run and its suite. Each needs a line
-//! of its own in `accepted.txt`, and all their suites must pass for the bug to be fixed.
+//! of its own in `accepted.txt`, and all their suites must pass for the bug to be fixed. Findings that differ only by the file of their
+//! crash point have one id. They are always merged, and share that line and the suite of the first.
+
+use std::collections::BTreeSet;
 
 use judge::{ReplicaDamage, harm_of};
 use nemesis::traits::FaultClass;
@@ -15,8 +18,12 @@ pub(super) fn merge(findings: Vec<Finding>) -> Vec<Finding> {
     debug_assert!(findings.iter().all(|finding| finding.also.is_empty()), "merged findings are split first");
     let mut merged: Vec<Finding> = Vec::new();
     for finding in findings {
-        match merged.iter_mut().find(|known| has_same_cause(known, &finding)) {
-            Some(known) => known.also.push(finding),
+        let has_its_id = |known: &Finding| {
+            finding.cause.is_some() && known.members().any(|member| member.id() == finding.id())
+        };
+        let namesake = merged.iter().position(has_its_id);
+        match namesake.or_else(|| merged.iter().position(|known| has_same_cause(known, &finding))) {
+            Some(at) => merged[at].also.push(finding),
             None => merged.push(finding),
         }
     }
@@ -52,6 +59,8 @@ fn has_same_cause(one: &Finding, other: &Finding) -> bool {
     let (Some(cause), Some(other_cause)) = (&one.cause, &other.cause) else { return false };
     needs_same_crash_point(cause, other_cause)
         || is_same_wrong_answer(cause, other_cause)
+        || may_be_enough(cause, other_cause)
+        || may_be_enough(other_cause, cause)
         || may_be_stale_read(one, other_cause)
         || may_be_stale_read(other, cause)
         || breaks_rule(one, other_cause)
@@ -65,6 +74,16 @@ fn needs_same_crash_point(one: &FindingCause, other: &FindingCause) -> bool {
     (one.faults, other.faults) == (1, 1)
         && one.point.is_some()
         && (&one.point, &one.fault_classes) == (&other.point, &other.fault_classes)
+}
+
+/// Whether `other` came after all faults that a `known` finding needs, and after a crash point that it is not yet proven to need.
+fn may_be_enough(known: &FindingCause, other: &FindingCause) -> bool {
+    known.has_symptom_of(other)
+        && known.anomaly >= other.anomaly
+        && known.proven_needs.as_ref().is_some_and(|proven| !proven.is_empty() && *proven == known.needs)
+        && known.needs.is_subset(&other.needs)
+        && other.point.is_some()
+        && other.proven_needs.as_ref().is_some_and(BTreeSet::is_empty)
 }
 
 /// Whether reads that are `stale` without any fault are enough for all violations of a finding.

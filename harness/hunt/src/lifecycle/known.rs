@@ -1,5 +1,6 @@
 //! The findings that a command knows when it begins, from earlier results and from kept suites, and how it recognises them.
 
+use std::collections::BTreeSet;
 use std::path::Path;
 
 use judge::Required;
@@ -44,7 +45,8 @@ impl Sources<'_> {
         let mut all: Vec<Known> = Vec::new();
         let results = self.results.iter().filter(|result| result.summary.subject == self.subject);
         for head in results.flat_map(|result| &result.summary.findings) {
-            for finding in head.members() {
+            let mut ids = BTreeSet::new();
+            for finding in head.members().filter(|member| ids.insert(member.id())) {
                 let known = self.of_finding(finding, head);
                 all.retain(|earlier| earlier.reference.id != known.reference.id);
                 all.push(known);

@@ -89,7 +89,8 @@ impl<'a> Writer<'a> {
         for finding in summary.findings.iter_mut().chain(accepted) {
             keep(finding, None);
             let id = finding.id();
-            for member in &mut finding.also {
+            let mut ids = BTreeSet::from([id.clone()]);
+            for member in finding.also.iter_mut().filter(|member| ids.insert(member.id())) {
                 keep(member, Some(id.clone()));
             }
         }

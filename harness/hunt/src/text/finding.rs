@@ -156,7 +156,14 @@ impl Finding {
         }
         for other in &self.also {
             let (id, title) = (visible(&other.id()).into_owned(), other.title_in(language));
-            lines.push(localized!(language, "也表现为   {id}：{title}", "also as    {id}: {title}"));
+            let point = other.cause.as_ref().and_then(|cause| cause.point.as_deref());
+            lines.push(match point.filter(|_| other.id() == self.id()).map(visible) {
+                Some(point) => {
+                    let run = shell::path(other.directory());
+                    localized!(language, "也发生在   `{point}`：{run}", "also at    `{point}`: {run}")
+                }
+                None => localized!(language, "也表现为   {id}：{title}", "also as    {id}: {title}"),
+            });
         }
         let page = self.directory().join("report.html").display().to_string();
         lines.push(localized!(language, "报告页面   {page}", "page       {page}"));
