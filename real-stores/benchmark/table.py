@@ -57,7 +57,7 @@ def by_origin(bugs: list[Bug]) -> dict[str, list[Bug]]:
     """The bugs under the names of their scores."""
     origins = {
         "Reported by others": [bug for bug in bugs if bug.report and not bug.untuned],
-        "Reported by others, and never used to tune the search": [bug for bug in bugs if bug.untuned],
+        "Reported by others, without a pattern of their own": [bug for bug in bugs if bug.untuned],
         "Known only from our own runs": [bug for bug in bugs if not bug.report],
     }
     return {name: own for name, own in origins.items() if own}

@@ -183,7 +183,7 @@ class Table(unittest.TestCase):
         handy = Group.of({**finding(), "steps": 10, "rate": {"failed": 5, "runs": 10}})
         lines = Score(known_bugs.parse(text), {"kv-1": Result([handy])}).markdown().splitlines()
         self.assertIn("* Bugs found that are not by design: 1 of 1, in 1 store", lines)
-        self.assertIn("  * Reported by others, and never used to tune the search: 1 of 1", lines)
+        self.assertIn("  * Reported by others, without a pattern of their own: 1 of 1", lines)
         self.assertIn("* Findings whose suite has at most 10 steps, and fails at least half of its runs: 1 of 1", lines)
         self.assertTrue(lines[lines.index("### Left out of the score") + 2].endswith("No check sees it."))
 
@@ -193,7 +193,7 @@ class Table(unittest.TestCase):
             scored = Score(known_bugs.parse(text), {"kv-1": Result(groups)})
             table = scored.markdown()
             self.assertIn(f"* Held-back bugs found, which are counted apart: {found} of 1", table.splitlines())
-            self.assertIn("  * Reported by others, and never used to tune the search: 0 of 1", table.splitlines())
+            self.assertIn("  * Reported by others, without a pattern of their own: 0 of 1", table.splitlines())
             self.assertEqual(scored.found(), [])
             for words in ["Lost.", "issues/7", "### Not traced"]:
                 self.assertNotIn(words, table)
