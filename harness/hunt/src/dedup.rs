@@ -197,7 +197,7 @@ impl FindingCause {
         has_crash(self) != has_crash(other) && has_own_class(self, other) && has_own_class(other, self)
     }
 
-    /// Whether `other` came after a held or failed file operation, and this after none of that kind, or after one on another file.
+    /// Whether one of the two came after a held or failed file operation, and the other after none of that kind, or after one on another file.
     ///
     /// Every window ends with a restart, so a bug that needs only a kill would otherwise hide all that the windows find.
     /// A wrong value may show long after its window, so each earlier operation of its run counts. Otherwise only the last one does.
@@ -212,8 +212,13 @@ impl FindingCause {
             self.fault_classes.contains_key(class) && has_own_file
         };
         let classes = [FaultClass::SLOW_DISK.id, FaultClass::DISK_ERROR.id];
-        other.point.is_some()
-            && classes.into_iter().any(|class| other.needs.contains(class) && !is_like_own(class))
+        classes.into_iter().any(|class| {
+            if other.needs.contains(class) {
+                other.point.is_some() && !is_like_own(class)
+            } else {
+                self.point.is_some() && self.needs.contains(class)
+            }
+        })
     }
 
     /// The file of its crash point.

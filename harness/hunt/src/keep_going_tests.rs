@@ -241,6 +241,7 @@ fn a_bug_that_needs_only_a_kill_hides_nothing_that_came_after_a_held_operation()
     let count = |occurrences| dedup::findings_of(occurrences).len();
     let held = || at("sync log", &["kill", "slow-disk"]);
     assert_eq!(count(vec![finding("wrong-value", &["kill"], "register"), held(), held()]), 2);
+    assert_eq!(count(vec![finding("wrong-value", &["kill", "network", "pause"], "register"), held()]), 2);
     assert_eq!(count(vec![held(), at("sync log", &["disk-error", "kill", "slow-disk"])]), 2);
     let with_one_hold_of = |point| count(vec![at(point, &["slow-disk"]), held()]);
     assert_eq!(["write log", "write db"].map(with_one_hold_of), [1, 2]);
