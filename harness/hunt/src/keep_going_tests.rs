@@ -254,6 +254,7 @@ fn holds_of_two_files_keep_a_run_each_under_their_one_id() {
         let cause = occurrence.cause.as_mut().unwrap();
         cause.suspects = Vec::from_iter(points.iter().map(|point| (*point).to_owned()));
         cause.is_distinctive = false;
+        cause.name();
         (cause.point, cause.faults) = (cause.suspects.first().cloned(), points.len() as u64);
         occurrence
     };
@@ -265,4 +266,22 @@ fn holds_of_two_files_keep_a_run_each_under_their_one_id() {
     let causes = merged.members().filter_map(|member| member.cause.as_ref());
     let points = Vec::from_iter(causes.map(|cause| (cause.point.as_deref().unwrap(), cause.count)));
     assert_eq!(points, [("sync log", 2), ("sync db", 1)]);
+}
+
+#[test]
+fn an_occurrence_after_a_hold_is_listed_under_a_known_finding_until_it_proves_to_need_the_hold() {
+    let with = |classes: &[&str], proven: &[&str], point: Option<&str>| {
+        let mut occurrence = finding("wrong-value", classes, "register");
+        let cause = occurrence.cause.as_mut().unwrap();
+        cause.proven_needs = Some(proven.iter().map(|class| (*class).to_owned()).collect());
+        cause.point = point.map(str::to_owned);
+        occurrence
+    };
+    let listed = |proven| {
+        let held = with(&["kill", "slow-disk"], proven, Some("sync log"));
+        let findings = same_cause::merge(dedup::findings_of(vec![with(&["kill"], &["kill"], None), held]));
+        Vec::from_iter(findings.iter().map(|finding| finding.members().count()))
+    };
+    assert_eq!(listed(&[]), [2]);
+    assert_eq!(listed(&["slow-disk"]), [1, 1]);
 }
