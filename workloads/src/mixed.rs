@@ -38,6 +38,15 @@ pub fn owner<'k>(kinds: impl IntoIterator<Item = &'k str>, key: &Key) -> usize {
     kinds.into_iter().position(|other| other == kind).unwrap_or(0)
 }
 
+/// Those of `kinds` whose calls a check judges: the ones that have it by default, or else the ones that allow it.
+/// So `linearizable` does not demand a FIFO order of a queue that runs beside registers.
+pub fn judged_by<'k>(kinds: impl IntoIterator<Item = &'k str>, check: &str) -> Vec<&'static str> {
+    let mut kinds = Vec::from_iter(kinds.into_iter().filter_map(crate::find));
+    let is_default = kinds.iter().any(|kind| kind.checks.contains(&check));
+    kinds.retain(|kind| if is_default { kind.checks } else { kind.optional_checks }.contains(&check));
+    kinds.into_iter().map(|kind| kind.name).collect()
+}
+
 /// Workloads side by side. Each gets a block of clients with consecutive numbers, which are at home at different nodes.
 pub struct Mixed {
     kinds: Vec<&'static str>,

@@ -21,15 +21,8 @@ impl WorkloadUse {
         self.kinds().nth(workloads::owner(self.kinds(), key)).unwrap_or(&self.kind)
     }
 
-    /// The workloads whose calls a check judges: those that have it by default, or else those that allow it.
-    /// So `linearizable` does not demand a FIFO order of a queue that runs beside registers.
-    pub fn judged_by(&self, check: &str) -> Vec<&str> {
-        let with = |checks_of: fn(&workloads::WorkloadKind) -> &[&str]| {
-            let has =
-                |kind: &&str| workloads::find(kind).is_some_and(|kind| checks_of(kind).contains(&check));
-            Vec::from_iter(self.kinds().filter(has))
-        };
-        let by_default = with(|kind| kind.checks);
-        if by_default.is_empty() { with(|kind| kind.optional_checks) } else { by_default }
+    /// The workloads whose calls a check judges.
+    pub fn judged_by(&self, check: &str) -> Vec<&'static str> {
+        workloads::judged_by(self.kinds(), check)
     }
 }

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 
 use checker::params::Params;
+use episodes::stored_phrases::translated;
 use nemesis::traits::{self, FaultClass};
 use rundir::{CrashEffect, CrashPointHitRecord, Side, Stage};
 use suite::{Language, localized};
 
-use super::stored_phrases::translated;
 use crate::cause::TimedFault;
 
 /// All that came before one violation.

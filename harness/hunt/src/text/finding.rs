@@ -1,13 +1,13 @@
 //! A finding in words: its proof, the faults before it, how often it comes back, and what to do next.
 
 use checker::history::visible;
+use episodes::stored_phrases::translated;
 use report::cut;
 use rundir::older_releases;
 use suite::{Language, localized};
 use util::shell;
 
 use super::count::{Noun, count};
-use super::stored_phrases::translated;
 use crate::cause::{FindingCause, ValueAnomaly};
 use crate::finding::Finding;
 use crate::id::covers;

@@ -2,10 +2,10 @@
 
 use checker::history::visible;
 use episodes::leaks::FoundLeak;
+use episodes::stored_phrases::translated;
 use suite::{Language, localized};
 
 use super::count::{Noun, count};
-use super::stored_phrases::translated;
 use crate::summary::Summary;
 
 impl Summary {

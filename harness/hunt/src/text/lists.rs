@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use checker::history::visible;
 use episodes::scope::{Priority, Scope};
+use episodes::stored_phrases::translated;
 use events::moment::Moment;
 use report::Style;
 use report::document::Document;
@@ -13,7 +14,6 @@ use util::exit::Exit;
 
 use super::count::{Noun, count};
 use super::scope::{self, GoOn};
-use super::stored_phrases::translated;
 use super::{Detail, known_findings};
 use crate::finding::Finding;
 use crate::summary::{KeptGoing, Summary};

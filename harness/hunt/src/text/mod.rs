@@ -14,7 +14,6 @@ mod quotes;
 mod review;
 mod scope;
 mod shortfalls;
-mod stored_phrases;
 mod title;
 mod totals;
 mod verdict;

@@ -2,10 +2,9 @@
 
 use checker::history::visible;
 use episodes::scope::{Gap, LARGE_VALUES, Scope, Topic};
+use episodes::stored_phrases::translated;
 use judge::NotTested;
 use suite::{Language, localized};
-
-use super::stored_phrases::translated;
 
 /// The short line of a gap names this many items.
 const NAMED_MAX: usize = 3;

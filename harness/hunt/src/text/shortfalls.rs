@@ -3,10 +3,10 @@
 use checker::history::visible;
 use episodes::exercised::Shortfall;
 use episodes::leaks::DECIDING_CYCLES;
+use episodes::stored_phrases::translated;
 use suite::{Language, localized};
 
 use super::count::{Noun, count};
-use super::stored_phrases::translated;
 use crate::summary::Summary;
 
 impl Summary {

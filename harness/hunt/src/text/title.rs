@@ -6,13 +6,13 @@
 use checker::history::visible;
 use checker::properties::names;
 use checker::verdict::LeaseViolation;
+use episodes::stored_phrases::translated;
 use judge::{NODES_STAY_UP, RECOVERS, ReplicaDamage};
 use nemesis::traits::{self, FaultClass};
 use report::terminal::shorten;
 use rundir::older_releases;
 use suite::{Language, localized};
 
-use super::stored_phrases::translated;
 use crate::cause::{FindingCause, NEVER_FORMS, NODE_STAYS_DOWN, Trigger, ValueAnomaly, WRONG_VALUE};
 use crate::finding::Finding;
 

@@ -1,4 +1,4 @@
-//! The Chinese for the fixed phrases that a result stores in English. Format 1 uses them as keys and values, so they cannot become types.
+//! The Chinese for the fixed phrases that the result of a hunt stores in English. Format 1 uses them as keys and values, so they cannot become types.
 //!
 //! Invariant: only the wording depends on this catalogue. A phrase that it lacks, such as an error of the host, stays as it is.
 
@@ -142,7 +142,7 @@ const CATALOGUE: &[(&str, &str)] = &[
     ),
 ];
 
-pub(crate) fn translated(phrase: &str, language: Language) -> String {
+pub fn translated(phrase: &str, language: Language) -> String {
     let listed = || CATALOGUE.iter().find(|(en, _)| *en == phrase).map(|(_, zh)| (*zh).to_owned());
     let translation =
         localized!(language, listed().or_else(|| older_releases::phrases::in_chinese(phrase)), None);
@@ -151,9 +151,9 @@ pub(crate) fn translated(phrase: &str, language: Language) -> String {
 
 #[cfg(test)]
 mod tests {
-    use episodes::scope::{Scope, Topic};
-    use episodes::situations::choice::Offer;
-    use episodes::subject::Subject;
+    use crate::scope::{Scope, Topic};
+    use crate::situations::choice::Offer;
+    use crate::subject::Subject;
 
     use super::*;
 
