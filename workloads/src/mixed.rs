@@ -38,7 +38,7 @@ pub fn owner<'k>(kinds: impl IntoIterator<Item = &'k str>, key: &Key) -> usize {
     kinds.into_iter().position(|other| other == kind).unwrap_or(0)
 }
 
-/// Those of `kinds` whose calls a check judges: the ones that have it by default, or else the ones that allow it.
+/// The workloads of a run whose calls a check judges: the workloads that have the check by default, or else those that allow it.
 /// So `linearizable` does not demand a FIFO order of a queue that runs beside registers.
 pub fn judged_by<'k>(kinds: impl IntoIterator<Item = &'k str>, check: &str) -> Vec<&'static str> {
     let mut kinds = Vec::from_iter(kinds.into_iter().filter_map(crate::find));

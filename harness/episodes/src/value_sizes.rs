@@ -175,8 +175,9 @@ pub enum Probed {
 
 /// What a value of the next larger size has done, with that size in bytes.
 pub enum SizeHarm {
-    /// It was acknowledged, and a read returned something else.
+    /// The store acknowledged a value of this many bytes, and a read returned something else.
     Loss(u64),
+    /// A node crashed after a value of this many bytes was sent.
     Crash(u64),
 }
 

@@ -107,7 +107,7 @@ impl Draft<'_> {
             CRASH_AT => ("$crashes", self.crashes(overlap, options)?),
             _ => ("$window", self.hold(overlap, options)?),
         };
-        // After an action that has run to its end, a second run would only repair what it has damaged.
+        // After an action that has run to its end, a second run could repair what it has damaged.
         let is_interrupted = activity.is_action() && effect != CrashEffect::Hold;
         let has_actions =
             is_interrupted || (!activity.is_action() && self.chance(options.every_action_share));

@@ -51,7 +51,7 @@ fn mixed(drawn: &Suite, bases: &[&Suite]) -> Suite {
     let is_register = |base: &&Suite| base.workload.kind == "register";
     let mut suite =
         [drawn].into_iter().chain(bases.iter().copied()).find(is_register).unwrap_or(drawn).clone();
-    // With a small share of the rate, a holder keeps its lock for seconds, and nearly all other acquires fail.
+    // Beside other workloads, so many acquires can time out that the episode is vacuous.
     for base in bases.iter().filter(|base| base.workload.kind != "lock") {
         let kind = &base.workload.kind;
         if workloads::further_kinds().any(|further| further == kind)
