@@ -5,6 +5,7 @@
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet, BinaryHeap, VecDeque};
+use std::ops::Range;
 
 use checker::history::{Key, Op, Outcome, ProcessId, Reply, Value};
 use rundir::{FINAL_WRITES, Nanos, is_between_final_reads};
@@ -16,6 +17,8 @@ use super::{DirectorCommand, FinalReadMode};
 
 /// A final read that failed is tried again after this long.
 const FINAL_READ_RETRY: Nanos = 50_000_000;
+/// The most calls that a client makes in a rush. A workload may mostly read, and a store may refuse each update at once.
+const RUSH_CALLS_MAX: u32 = 12;
 
 /// The clients of one run. Each has at most one call open.
 pub(super) struct Clients {
@@ -31,6 +34,9 @@ pub(super) struct Clients {
     idle: BinaryHeap<Reverse<(Nanos, usize)>>,
     /// The clients whose open call is a write of the workload.
     writing: BTreeSet<usize>,
+    /// The time in which the pace does not apply, and the calls that are left for each client that has not had its update in it.
+    rush: Range<Nanos>,
+    rushing: BTreeMap<usize, u32>,
     final_reads: Option<FinalReads>,
 }
 
@@ -107,6 +113,8 @@ impl Clients {
             last_due: starts,
             called: vec![0; count],
             writing: BTreeSet::new(),
+            rush: 0..0,
+            rushing: BTreeMap::new(),
             final_reads: None,
         }
     }
@@ -126,6 +134,24 @@ impl Clients {
         }
     }
 
+    /// In this time, each client calls without a pause, until the store has acknowledged an update that can be looked up.
+    pub(super) fn rush(&mut self, time: Range<Nanos>) {
+        self.rushing = (0..self.processes.len()).map(|client| (client, RUSH_CALLS_MAX)).collect();
+        self.idle =
+            self.idle.drain().map(|Reverse((at, client))| Reverse((at.min(time.start), client))).collect();
+        self.rush = time;
+    }
+
+    /// Counts a call against the rush of its client, and returns whether it is a part of that.
+    fn takes_rush_call(&mut self, now: Nanos, client: usize) -> bool {
+        let Some(left) = self.rushing.get_mut(&client).filter(|_| self.rush.contains(&now)) else {
+            return false;
+        };
+        *left -= 1;
+        self.rushing.retain(|_, left| *left > 0);
+        true
+    }
+
     /// Takes note of a completed call and schedules the client's next one.
     pub(super) fn completed(
         &mut self,
@@ -141,7 +167,17 @@ impl Clients {
             // The old process may still be at it: its client goes on as a new one.
             self.processes[client] += self.processes.len() as u64;
         }
-        let mut next = (self.last_due[client] + self.interval).max(now);
+        if let Outcome::Ok(reply) = outcome
+            && self.rush.contains(&now)
+            && self.follow_up(op, reply).is_some()
+        {
+            self.rushing.remove(&client);
+        }
+        let mut next = self.last_due[client] + self.interval;
+        if now < self.rush.end && self.rushing.contains_key(&client) {
+            next = next.min(self.rush.start);
+        }
+        next = next.max(now);
         if let Some(reads) = &mut self.final_reads {
             next = now;
             if !reads.reading.remove(&client) {
@@ -201,7 +237,7 @@ impl Clients {
     }
 
     /// Gives the calls that wait for their time what a freeze has taken from it.
-    pub(super) fn postpone_calls(&mut self, freeze: &std::ops::Range<Nanos>) {
+    pub(super) fn postpone_calls(&mut self, freeze: &Range<Nanos>) {
         let postponed = |Reverse((at, client))| Reverse((super::freezes::postponed(at, freeze), client));
         self.idle = self.idle.drain().map(postponed).collect();
     }
@@ -269,7 +305,7 @@ impl Clients {
     }
 
     pub(super) fn follow_up(&self, update: &Op, reply: &Reply) -> Option<Op> {
-        self.workload.follow_up(update, reply)
+        workloads::is_write(update).then(|| self.workload.follow_up(update, reply))?
     }
 
     pub(super) fn has_open_writes(&self) -> bool {
@@ -304,7 +340,9 @@ impl Clients {
                 }
                 // A timer rings a little late. That must not slow the pace, but a call that hung is not made up for.
                 let due = self.last_due[client] + self.interval;
-                self.last_due[client] = if now <= due + self.interval / 2 { due } else { now };
+                if !self.takes_rush_call(now, client) {
+                    self.last_due[client] = if now <= due + self.interval / 2 { due } else { now };
+                }
                 actions.push(DirectorCommand::Call { client, process, op });
             }
             Step::WaitUntil(at) => self.idle.push(Reverse((at.max(now + 1), client))),

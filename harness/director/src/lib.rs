@@ -44,6 +44,8 @@ mod settings;
 pub mod transcript;
 mod writes;
 
+use std::ops::Range;
+
 use checker::history::{Op, Outcome, ProcessId};
 use clients::Clients;
 pub use cues::{Cue, Cues};
@@ -299,9 +301,10 @@ impl Director {
         self.player.iter_mut().for_each(|(player, _)| player.stay_open());
     }
 
-    /// Lets the calls follow the hold of a node's file operation, until this time.
-    pub fn follow_hold(&mut self, node: NodeId, until: Nanos) {
-        self.follow_ups.hold(node, until);
+    /// Lets the calls follow the hold of a node's file operation, which ends with `rush`. In that time, each client makes an update.
+    pub fn follow_hold(&mut self, node: NodeId, rush: Range<Nanos>) {
+        self.clients.rush(rush.clone());
+        self.follow_ups.hold(node, rush);
     }
 
     /// Lets the final reads wait for [`DirectorEvent::Released`].
@@ -465,7 +468,7 @@ impl Director {
 
     fn follow_up(&mut self, now: Nanos, op: &Op, outcome: &Outcome) -> Option<DirectorCommand> {
         let Outcome::Ok(reply) = outcome else { return None };
-        let is_due = self.phases.phase() == Phase::Faults && workloads::is_write(op);
+        let is_due = self.phases.phase() == Phase::Faults;
         self.follow_ups.call(now, || is_due.then(|| self.clients.follow_up(op, reply))?)
     }
 

@@ -26,6 +26,10 @@ impl Workload for Writes {
     fn final_reads(&mut self) -> Vec<Op> {
         ["a", "b"].map(|key| Op::Read { key: Key::new(key) }).to_vec()
     }
+
+    fn follow_up(&self, update: &Op, _: &Reply) -> Option<Op> {
+        Some(Op::Read { key: update.key().clone() })
+    }
 }
 
 pub(super) fn settings() -> DirectorSettings {
@@ -227,6 +231,26 @@ fn a_late_timer_does_not_slow_the_pace_and_a_long_delay_is_not_made_up_for() {
     };
     assert!((99..=100).contains(&calls_in_a_second(&|_| 3 * MS)));
     assert!((49..=50).contains(&calls_in_a_second(&|due| if due == 100 * MS { 500 * MS } else { 0 })));
+}
+
+#[test]
+fn in_a_rush_a_client_calls_until_an_update_is_acknowledged_and_then_keeps_its_pace() {
+    let times_of_calls = |acknowledged_from: Nanos| {
+        let mut clients = super::clients::Clients::new(1, Some(1.0), Box::new(Writes(0)), 0);
+        clients.rush(500 * MS..600 * MS);
+        let mut times = Vec::new();
+        while let Some(now) = clients.next_due().filter(|now| *now < 1500 * MS) {
+            let mut actions = Vec::new();
+            clients.due_calls(now, &mut actions);
+            let [DirectorCommand::Call { client, process, op }] = &actions[..] else { panic!("{actions:?}") };
+            let outcome = if now < acknowledged_from { Outcome::Failed(String::new()) } else { ok(op) };
+            clients.completed(now + MS, *client, *process, op, &outcome);
+            times.push(now / MS);
+        }
+        times
+    };
+    assert_eq!(times_of_calls(502 * MS), [0, 500, 501, 502]);
+    assert_eq!(times_of_calls(Nanos::MAX).len(), 1 + 12);
 }
 
 #[test]

@@ -242,7 +242,7 @@ impl FailedRun<'_> {
         let until = first_exit.map(|exit| exit.at).or(violated_at).unwrap_or(u64::MAX);
         let mut spans = run_files::fault_spans(self.judged);
         spans.retain(|span| span.may_have_caused(until));
-        let injections = self.suspects(&spans, check, found, first_exit);
+        let injections = self.suspects(&spans, check, first_exit);
         let last = injections.first();
         let stalled = self.record.stalled_places.iter().filter(|(_, first)| **first <= until);
         let stalled_places: Vec<String> = stalled.map(|(place, _)| place.clone()).collect();
@@ -304,7 +304,6 @@ impl FailedRun<'_> {
         &self,
         spans: &'s [FaultSpan],
         check: &Check,
-        found: &Counterexample,
         first_exit: Option<&rundir::ExitRecord>,
     ) -> Vec<&'s CrashPointHitRecord> {
         let mut injections: Vec<&CrashPointHitRecord> =
@@ -323,12 +322,8 @@ impl FailedRun<'_> {
                 .as_ref()
                 .is_some_and(|victim| injection.nodes.iter().all(|node| node.to_string() != *victim))
         });
-        // The audit sees a loss long after it happened. Its evidence begins with the write, so the next injection is the likeliest.
-        if check.name == judge::AUDIT
-            && let Some(write) = found.evidence.first()
-        {
-            injections
-                .sort_by_key(|injection| (injection.at < write.start, injection.at.abs_diff(write.start)));
+        if let Some(culprit) = shrink::behind_missed_write(check, &injections) {
+            injections.sort_by_key(|injection| injection.at.abs_diff(culprit.at));
         }
         injections
     }

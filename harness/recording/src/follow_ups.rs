@@ -24,7 +24,9 @@ impl EventLoop {
             && limits.clients.is_none()
             && limits.rate().is_none()
         {
-            self.director.follow_hold(node, now.saturating_add(self.clock.span(lasts)));
+            // A call of the rush must not time out before the hold ends.
+            let (end, rush) = (now.saturating_add(self.clock.span(lasts)), lasts.min(self.op_timeout) / 2);
+            self.director.follow_hold(node, end - self.clock.span(rush)..end);
         }
         self.moment(Moment::Held, node, now)
     }

@@ -44,6 +44,7 @@ mod shrunk;
 mod simplify;
 pub mod stalls;
 pub mod suite_file;
+mod suspect;
 #[cfg(test)]
 mod tests;
 mod trials;
@@ -57,4 +58,5 @@ pub use recorded_faults::RecordedFaults;
 pub use same_violation::SameViolation;
 pub use search::{FIRST_RATE_RUNS, Reliable, make_reliable, shrink};
 pub use shrunk::{Need, Shrunk, Without};
+pub use suspect::behind_missed_write;
 pub use trials::{Outcome, Purpose, Sought, WorkerTrials};

@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use checker::params::Param;
-use checker::verdict::Verdict;
 use episodes::fault_patterns::{WITHIN_FAILOVERS, round};
 use judge::{AUDIT, Check, NODES_STAY_UP, RECOVERS};
 use rundir::plan::{Plan, moment_of};
@@ -18,7 +17,7 @@ use super::draft::Draft;
 use super::faults::{self, at_points, is_at_crash_points, with_plan};
 use super::kills::{self, Hit};
 use crate::replay::{Recorded, failover_ns, with_margin};
-use crate::suite_file;
+use crate::{suite_file, suspect};
 
 /// The few faults that are left of a mix may be played this often.
 const TURNS_OF_A_MIX: u32 = 4;
@@ -37,7 +36,7 @@ pub struct RecordedFaults {
     pub(super) hits: Vec<Hit>,
     /// The check that the run has violated.
     pub(super) check: Option<String>,
-    /// The crash point that was hit nearest to the write which the audit has missed.
+    /// The crash point that has most likely lost the write which the audit has missed.
     pub(super) suspect: Option<String>,
     /// The wall-clock time that the run took.
     pub(super) took: Duration,
@@ -114,11 +113,12 @@ impl RecordedFaults {
             _ => injected(&whole.suite, recorded, until),
         };
         let end = recorded.record.as_ref().and_then(|record| record.phases.last()).map(|phase| phase.at);
+        let injections = Vec::from_iter(recorded.record.iter().flat_map(|record| &record.strikes));
         let turns_max = if is_mix { TURNS_OF_A_MIX } else { whole.turns() };
         Ok(Self {
             played_max: whole.faults() * whole.turns() as usize,
             check: Some(name.to_owned()),
-            suspect: point_near_missed_write(recorded, check),
+            suspect: suspect::behind_missed_write(check, &injections).map(|hit| hit.point.clone()),
             hits: kills::hits(&recorded.dir, plan, until),
             took: Duration::from_nanos(end.or(recorded.time_of(check)).unwrap_or(0))
                 / plan.suite.system.speed,
@@ -128,14 +128,6 @@ impl RecordedFaults {
             turns_max,
         })
     }
-}
-
-/// The audit sees a loss long after it happened, but its evidence begins with the write.
-fn point_near_missed_write(recorded: &Recorded, check: &Check) -> Option<String> {
-    let Verdict::Violated(found) = &check.verdict else { return None };
-    let write = found.evidence.first().filter(|_| check.name == AUDIT)?;
-    let nearest = recorded.record.as_ref()?.strikes.iter().min_by_key(|hit| hit.at.abs_diff(write.start))?;
-    Some(nearest.point.clone())
 }
 
 /// The faults that were drawn from a mix, with their times, lengths and seeds.

@@ -176,7 +176,7 @@ impl<'a> Task<'a> {
         let Self { start, source, recorded, options, recorded_faults, store, check } = self;
         let limits = Limits { time: options.limit.unwrap_or(LIMIT), runs: options.runs.unwrap_or(RUNS) };
         let time = units::duration_text(limits.time.as_nanos() as u64);
-        note(&format!("shrinking the violation of `{check}` for {time}, with --jobs {}", pool.jobs));
+        note(&format!("shrinking the violation of `{check}` for {time}"));
         let status = Status { start: *start, line: terminal::busy("shrinking") };
         let before = recorded_faults.whole.faults();
         let injected = recorded_faults.start.faults();
