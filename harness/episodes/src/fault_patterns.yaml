@@ -236,6 +236,9 @@ early-in-term: ["after: elected; <|wait: 0.02..0.2T>"]
 until-first-ack: ["after: campaign; after: ack"]
 third-term: ["heal: [network, disk-slow]; after: elected; after: write; wait: 0.1..0.3T"]
 
+# An episode has a time that fits its leases in `beyond-ttl`.
+paused-leader: ["wait: write; wait: 1..2T; wait: leader; pause: { target: actor, for: $beyond-ttl }"]
+
 separate-halves: ["network: { target: successors, peer: predecessors, loss: 100%, for: 5T }"]
 kill-and-restart: ["kill: { target: actor, limit: none, for: 0.01T }"]
 

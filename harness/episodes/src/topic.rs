@@ -11,6 +11,7 @@ use suite::FaultPlan;
 
 use super::episode::{Draft, Guide};
 use super::grown::is_audited;
+use super::leases::LEASE;
 use super::optional_fault::OptionalFault::{self, BitRot, LostFiles, NewAddress, StallThread};
 use super::options::{SearchOptions, TopicOptions};
 use super::strategy::Strategy;
@@ -83,7 +84,7 @@ static LEAKS: [EpisodeTopic; 2] = [
 ];
 const OF_LEAKS: EpisodeTopic = EpisodeTopic { strategy: Strategy::Leaks, takes_large_values: false, ..USUAL };
 
-static OTHERS: [EpisodeTopic; 10] = [
+static OTHERS: [EpisodeTopic; 11] = [
     // A follower that lags elects a new leader, which is gone before that follower has caught up.
     EpisodeTopic {
         id: "short-terms-by-partitions",
@@ -102,6 +103,15 @@ static OTHERS: [EpisodeTopic; 10] = [
         id: "long-tail",
         turns: |subject| 2 * u32::from(can_elect(subject) && is_audited(subject)),
         plan: |draft, _, options| draft.of_long_tail(&options.topics),
+        ..USUAL
+    },
+    // A leader is paused until its own deadlines have passed, while clients renew many leases at its successor.
+    // Windows hold only its disk, and a round seldom has so many leases.
+    EpisodeTopic {
+        id: "paused-leader",
+        turns: |subject| u32::from(can_elect(subject) && subject.workload_kinds().contains(&LEASE)),
+        workload: |_, _| Some(LEASE),
+        plan: |draft, _, options| draft.of_paused_leader(&options.topics),
         ..USUAL
     },
     // A member leaves for good, and the others restart. No round could follow that.
@@ -293,7 +303,7 @@ mod tests {
     fn a_few_episodes_have_each_topic_that_the_store_can_take() {
         let etcd = Subject { fails_over: true, ..subject("etcd-gateway") };
         let ids = turns(Strategy::Rounds, &etcd, 14);
-        assert_eq!((ids[0], BTreeSet::from_iter(&ids).len()), (SITUATIONS.id, 6), "{ids:?}");
+        assert_eq!((ids[0], BTreeSet::from_iter(&ids).len()), (SITUATIONS.id, 7), "{ids:?}");
         assert_eq!(BTreeSet::from_iter(turns(Strategy::Rounds, &subject("nats"), 30)).len(), 2);
         assert_eq!(turns(Strategy::Requested, &subject("nats"), 1), [""; 0]);
     }
@@ -310,6 +320,18 @@ mod tests {
                 assert_eq!((count("partition"), crashes), expected, "{store}: {suite:?}");
             }
         }
+    }
+
+    #[test]
+    fn a_leader_is_paused_for_longer_than_the_ttl_of_its_leases() {
+        let etcd = Subject { fails_over: true, ..subject("etcd-gateway") };
+        let topic = Some(EpisodeTopic::named("paused-leader"));
+        let guide = Guide { topic, workload: Some(LEASE.to_owned()), ..Guide::default() };
+        let suite = episode::draw(&etcd, 1, &guide, &SearchOptions::TUNED).unwrap().unwrap().suite;
+        let [pause] = faults(&suite)[..] else { panic!("{suite:?}") };
+        let ttl = settings::duration(&suite.workload.settings, "ttl").unwrap();
+        assert_eq!(pause.fault, "pause");
+        assert!(u128::from(settings::for_range(&pause.settings).unwrap().0) > ttl.as_nanos(), "{suite:?}");
     }
 
     #[test]

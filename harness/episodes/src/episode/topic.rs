@@ -34,6 +34,13 @@ impl Draft<'_> {
         Some(self.once(suite::without_idle_heals(steps), options))
     }
 
+    pub(crate) fn of_paused_leader(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
+        let beyond = self.lease_times?.beyond_ttl();
+        let own = vec![("beyond-ttl", vec![format!("{:.1}..{:.1}T", beyond.start, beyond.end)])];
+        let steps = self.expand_with("$paused-leader", own, usize::MAX)?;
+        Some(self.once(steps, options))
+    }
+
     /// Draws each term anew, so that one episode ends its terms at different moments.
     pub(crate) fn of_short_terms(&mut self, term: &str, options: &TopicOptions) -> Option<FaultPlan> {
         let mut own = Vec::new();
