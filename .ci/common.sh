@@ -8,7 +8,7 @@ announce() { printf '\n== %s (after %d s)\n' "$*" "$SECONDS"; }
 
 # Installs the Debian packages that the live tests need, and these further ones.
 install_packages() {
-    local packages=(etcd-server redis-server postgresql mariadb-server default-jdk-headless python3 python3-venv chromium strace g++ golang-go lld mold "$@") installed
+    local packages=(etcd-server etcd-client redis-server postgresql mariadb-server default-jdk-headless python3 python3-venv chromium strace g++ golang-go lld mold "$@") installed
     installed=$(dpkg-query -Wf '${db:Status-Status}\n' "${packages[@]}" 2>/dev/null | grep -cx installed || true)
     if [ "$installed" = "${#packages[@]}" ]; then return; fi
     apt-get update -qq

@@ -162,6 +162,11 @@ pub trait ClusterControl: Send + Sync {
         )
     }
 
+    /// Whether the last action `backup` was completed. It waits for one that is under way.
+    fn has_backup(&self) -> BoxFuture<'_, bool> {
+        Box::pin(async { false })
+    }
+
     /// Arms crash points from now on, also for later starts of the nodes.
     fn arm_crash_point(&self, _armed: &ArmedCrashPoint) -> Result<(), ControlError> {
         Err(ControlError::Unsupported("this cluster has no crash points".to_owned()))

@@ -76,6 +76,7 @@ impl FaultClass {
     pub const NETWORK: Self = Self { id: "network", phrase: "a bad network" };
     pub const CLOCK: Self = Self { id: "clock", phrase: "a wrong clock" };
     pub const MEMBERS: Self = Self { id: "members", phrase: "a change of members" };
+    pub const RESTORE: Self = Self { id: "restore", phrase: "the restore of a backup" };
     pub const UPGRADE: Self = Self { id: "upgrade", phrase: "an upgrade" };
 
     /// The classes that are rare in production, the rarest first.

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use rand::Rng;
 use rand::seq::IndexedRandom;
-use stores::action::Asked;
+use stores::action::{Asked, RestoreFacts};
 use stores::roles::RoleFacts;
 use stores::system::{NodeId, Role, StoreFacts};
 use vocabulary::params::{Param, Params};
@@ -18,6 +18,7 @@ use crate::select::{Selector, minority};
 use crate::snapshot::ClusterSnapshot;
 use crate::target::Target;
 use crate::target::rejoined::Rejoined;
+use crate::target::restored::Restored;
 use crate::{settings, traits};
 
 /// The setting of any fault that names the role of its target.
@@ -180,6 +181,11 @@ impl TargetSelector {
                 let stays_out = crate::faults::removes_for_good(shot.kind.name, shot.settings);
                 Rejoined::of(target, stays_out, how, self.facts.recovery, among, whole)?
             }
+            (Target::Restored(restored), ..) => Target::Restored(Restored {
+                is_before_start: self.facts.restore == Some(RestoreFacts::BeforeStart),
+                reports_leader: self.facts.reports_leader,
+                ..restored
+            }),
             (Target::Links(cut), ..) => Target::Links(cut.with_clients_at(&proxies)),
             (target, ..) => target,
         };

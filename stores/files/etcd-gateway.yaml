@@ -3,7 +3,7 @@
 # It promises linearizable reads and writes. A read with `serializable: true` is answered from the node's own state, and may be old.
 name: etcd-gateway
 about: etcd 3.4 or later, described without Rust
-install: apt-get install -y etcd-server
+install: apt-get install -y etcd-server etcd-client
 version: "{program} --version"
 settings:
   program: { default: etcd }
@@ -57,11 +57,24 @@ actions:
     - { post: /v3/maintenance/status, body: "{}", take: { revision: /header/revision } }
     - { post: /v3/kv/compaction, body: '{"revision": "{revision}", "physical": true}' }
   defragment: { post: /v3/maintenance/defragment, body: "{}" }
+  # A snapshot has only what its node has applied, so a linearizable read comes first.
+  backup:
+    within: 20s
+    do:
+      - { post: /v3/kv/range, body: '{"key": "AA=="}' }
+      - run: sh -c 'PATH=$(dirname $(command -v {program})):$PATH; exec etcdctl --endpoints http://{address}:2379 snapshot save {shared}/backup.db'
+  restore:
+    before-start: true
+    within: 20s
+    run: >-
+      sh -c 'PATH=$(dirname $(command -v {program})):$PATH; exec $(command -v etcdutl || echo etcdctl) snapshot restore {shared}/backup.db
+      --data-dir {data}/etcd --name {name} --initial-cluster {members} --initial-advertise-peer-urls http://{name}:2380'
 storage:
   log: etcd/member/wal/*.wal
   vote: { none: etcd writes its term and vote into the log }
   # These are the snapshots of Raft, with its members. The keys are in snap/db, which is a live database.
   snapshot: etcd/member/snap/*.snap
+not-data: "{shared}/backup.db*"
 recovery: 30s
 hunt: { nodes: [1, 5] }
 

@@ -54,6 +54,15 @@ storage:
   snapshot: { none: PostgreSQL writes its checkpoints into the files of the tables }
 actions:
   checkpoint: { sql: CHECKPOINT, within: 15s }
+  backup:
+    run: sh -c 'rm -rf {shared}/backup && exec {postgres}/pg_basebackup -h {first} -U test -D {shared}/backup -c fast --no-sync'
+    within: 1m
+  # The standbys are cloned from the restored primary, as at their first start.
+  restore:
+    run: sh -c '[ {number} != 1 ] || { cp -a {shared}/backup {data}/db && sync -f {data}/db; }'
+    before-start: true
+    within: 1m
+not-data: "{shared}/backup"
 startup: 2m
 recovery: 30s
 

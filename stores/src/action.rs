@@ -4,6 +4,20 @@ use serde::{Deserialize, Serialize};
 
 use crate::ids::NodeId;
 
+/// The actions that take a backup, and that put it on empty nodes.
+pub const BACKUP: &str = "backup";
+pub const RESTORE: &str = "restore";
+
+/// How a backup gets onto empty nodes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum RestoreFacts {
+    /// The action goes to each node, before that starts.
+    BeforeStart,
+    /// The action goes to the leader of the new cluster, or to its first node if the store reports no leader.
+    AfterStart,
+}
+
 /// One use of an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ActionCall {

@@ -1,5 +1,8 @@
 //! The seam between a recorded call and a store's wire protocol.
 
+use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::SystemTime;
+
 use vocabulary::{Op, Outcome, ProcessId};
 
 use serde::{Deserialize, Serialize};
@@ -28,6 +31,31 @@ pub struct RequestNumber {
     pub session: u64,
     /// The number in the session: from 1 on, never falling.
     pub sequence: u64,
+}
+
+/// The numbers of one new session. No earlier run has had it, so a cluster that starts from saved files does not know it.
+pub struct RequestNumbers(RequestNumber);
+
+impl Default for RequestNumbers {
+    fn default() -> Self {
+        static LAST: AtomicU64 = AtomicU64::new(0);
+        // A number of JSON holds the microseconds since 1970 exactly.
+        let now = SystemTime::UNIX_EPOCH.elapsed().unwrap_or_default().as_micros() as u64;
+        LAST.fetch_max(now, Ordering::Relaxed);
+        Self(RequestNumber { session: LAST.fetch_add(1, Ordering::Relaxed), sequence: 0 })
+    }
+}
+
+impl RequestNumbers {
+    pub fn fresh(&mut self) -> RequestNumber {
+        self.0.sequence += 1;
+        self.0
+    }
+
+    /// The number that no update of the session has.
+    pub(crate) fn none(&self) -> RequestNumber {
+        RequestNumber { sequence: 0, ..self.0 }
+    }
 }
 
 /// One client of a store. It has at most one call open.

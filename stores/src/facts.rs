@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 use vocabulary::event::{EventKind, EventKinds};
 use vocabulary::lease;
 
+use crate::action::RestoreFacts;
+use crate::application::{BACKUPS, Holds, InvariantFacts, LoadFacts, OWN_INVARIANTS, OWN_LOAD, RETRIES};
 use crate::ids::NodeId;
 use crate::isolation::SqlFacts;
 use crate::obstacle::{self, Outlook};
@@ -52,6 +54,13 @@ pub struct StoreFacts {
     /// `None` unless raftcheck's own clients speak SQL to the store.
     pub sql: Option<SqlFacts>,
     pub limits: CallLimits,
+    /// The functions whose calls have ids. The store promises to carry out a repeated call only once, and to answer it alike.
+    pub request_ids: Vec<String>,
+
+    // The user's application.
+    pub load: Option<LoadFacts>,
+    /// The invariants, and the conditions for steps.
+    pub conditions: Vec<InvariantFacts>,
 
     // Its promises.
     pub keeps: Keeps,
@@ -113,6 +122,8 @@ pub struct StoreFacts {
     pub has_repair: bool,
     pub repair: RepairFacts,
     pub upgrade: Upgrade,
+    /// `None` unless it has the actions `backup` and `restore`.
+    pub restore: Option<RestoreFacts>,
 
     // Its files.
     /// The files of the nodes that hold the data.
@@ -173,6 +184,24 @@ pub enum Addressing {
 }
 
 impl StoreFacts {
+    pub fn invariants(&self) -> impl Iterator<Item = &InvariantFacts> {
+        self.conditions.iter().filter(|condition| condition.holds != Holds::Sometimes)
+    }
+
+    /// The parts of an application, each with the keys that the store file lacks for it.
+    pub fn application_parts(&self) -> impl Iterator<Item = (&'static str, &'static [&'static str])> {
+        let ids: &[&str] =
+            if self.speaker == Speaker::Program { &["client.request-ids"] } else { &["{request-id}"] };
+        let all: [(&str, bool, &[&str]); 4] = [
+            (OWN_LOAD, self.load.is_none(), &["load"]),
+            (OWN_INVARIANTS, self.invariants().next().is_none(), &["invariants"]),
+            (RETRIES, self.request_ids.is_empty(), ids),
+            (BACKUPS, self.restore.is_none(), &["actions.backup", "actions.restore"]),
+        ];
+        let all = all.into_iter().filter(|_| self.has_store_file && self.exercise.is_none());
+        all.map(|(part, lacks, keys)| (part, if lacks { keys } else { &[] }))
+    }
+
     pub fn storage_of(&self, node: NodeId) -> &Storage {
         self.role_of(node).map_or(&self.storage, |role| &role.storage)
     }

@@ -4,6 +4,7 @@
 //! be asked for. Invariant: nothing here knows the sandbox that the nodes live in, or a fault.
 
 pub mod action;
+pub mod application;
 pub mod assertion_files;
 pub mod client;
 pub mod described;

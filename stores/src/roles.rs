@@ -2,7 +2,7 @@
 //!
 //! Invariant: roles get their nodes in the order of the file, and the last role has all the rest, also the spare hosts.
 
-use crate::action::{ActionFacts, Rejoin};
+use crate::action::{ActionFacts, BACKUP, RESTORE, Rejoin};
 use crate::facts::StoreFacts;
 use crate::ids::NodeId;
 use crate::logs::LogRules;
@@ -125,6 +125,12 @@ impl StoreFacts {
     /// The smallest cluster in which each role has a node.
     pub fn nodes_min(&self) -> u16 {
         self.roles.iter().rev().skip(1).fold(1, |sum, role| sum.saturating_add(role.nodes))
+    }
+
+    /// The actions that stand alone. A restore takes writes back, and needs its backup.
+    pub fn harmless_actions(&self) -> impl Iterator<Item = &ActionFacts> {
+        self.actions()
+            .filter(|action| self.restore.is_none() || ![BACKUP, RESTORE].contains(&action.name.as_str()))
     }
 
     pub fn actions(&self) -> impl Iterator<Item = &ActionFacts> {

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use vocabulary::sql::TransactionOptions;
 
 use crate::action::ActionCall;
+use crate::application::{InvariantAnswer, LoadCommand, LoadProcess, LoadSetting};
 use crate::client::Client;
 use crate::error::ControlError;
 use crate::node_directory::DataLocation;
@@ -413,6 +414,29 @@ pub trait System: Send + Sync {
             Err(ControlError::Unsupported(format!("{} has no action `{}`", self.name(), call.name)))
         })
     }
+
+    /// Whether the last action `backup` was completed. It waits for one that is under way.
+    fn has_backup(&self) -> BoxFuture<'_, bool> {
+        Box::pin(async { false })
+    }
+
+    /// Starts a command of [`StoreFacts::load`] that turns to this node.
+    fn start_load(&self, _: &NodeSpec, _: LoadCommand, _: &LoadSetting) -> std::io::Result<LoadProcess> {
+        Err(std::io::ErrorKind::Unsupported.into())
+    }
+
+    /// Sends the request of one of [`StoreFacts::invariants`] over the control link. `None` if it is not about this node.
+    fn ask_invariant<'a>(
+        &'a self,
+        _: &'a NodeSpec,
+        _: &'a str,
+        _: Duration,
+    ) -> BoxFuture<'a, Option<InvariantAnswer>> {
+        Box::pin(async { None })
+    }
+
+    /// Lets each later view have [`View::conditions`].
+    fn observe_conditions(&self) {}
 
     /// Asks a running node for something, over the control link that no fault ever cuts. `Ok` is what it answered, in
     /// words, once it has begun; [`ControlError::Refused`] means that it did not want to.

@@ -3,6 +3,8 @@
 //! Invariant: a field is `None` where the system, or the node in its present state, does not report it; nothing here is
 //! guessed or carried over from an earlier look. What a node says is evidence for waiting and for aiming, never for a verdict.
 
+use std::collections::BTreeMap;
+
 use serde::{Deserialize, Serialize};
 
 use crate::ids::NodeId;
@@ -59,6 +61,9 @@ pub struct View {
     pub messages: Option<MessageState>,
     /// How often the node was started on its data directory.
     pub boot: Option<u64>,
+    /// Whether each condition and invariant of its store file gets its expected answer, if steps ask for that.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub conditions: BTreeMap<String, bool>,
 }
 
 /// A field of [`View`]. A store lists those that its nodes ever report.

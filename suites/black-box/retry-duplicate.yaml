@@ -1,4 +1,4 @@
-# Lets an append time out while the followers are paused, and sends it again. Unless the store recognises the retry, the list has it twice.
+# Lets an append time out while the followers are paused, and sends it again to another leader. Unless the store recognises the retry, the list has it twice.
 # The client has connected before the pause, because some stores need a majority to open a session.
 version: 1
 name: retry-duplicate
@@ -26,7 +26,25 @@ steps:
   - get: { at: first(primaries()), key: retried, client: reader, as: before_retry }
   - if: unanswered(attempt) and acked(before_retry) and (reply(before_retry) = [7] or reply(before_retry) = [7, 8])
     then:
-      - retry: { op: attempt, at: first(primaries()) }
+      - let: { Successor: first(primaries()) }
+      - if: Successor = L and role(L) = leader and peers(majority(L)) != {}
+        optional: true
+        then:
+          - pause: L
+          - wait: leader_of(peers(L)) != none
+            within: 10 failovers
+            then:
+              - let: { Successor: leader_of(peers(L)) }
+              - wait: write
+                else: []
+            else: []
+          - resume: L
+      - retry: { op: attempt, at: Successor }
+      - if: Successor = L or not acked(attempt)
+        then:
+          - wait: 1ms
+            label: no_effect
+            note: No other leader answered the retry. A store may recognise a request only at the leader that took it first.
     else:
       - wait: 1ms
         label: no_effect

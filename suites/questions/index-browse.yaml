@@ -57,7 +57,7 @@ troubles:
       - name: service
         questions: [disk-full-leader, slow-disk-leader, read-only-fs, term-jump]
       - name: repair
-        questions: [restore-from-backup-all, restore-one-node-from-old-copy, backup-from-minority, force-new-cluster]
+        questions: [restore-own-backup, restore-from-backup-all, restore-one-node-from-old-copy, backup-from-minority, force-new-cluster]
   - name: clock
     title: { en: "A clock is wrong, or a timer runs out", zh: "时钟不准，或者定时器到期" }
     wishes:

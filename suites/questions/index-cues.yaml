@@ -64,6 +64,7 @@ words:
   packet-loss: packet loss, lossy, reorder, drops messages, message loss, 丢包, 乱序, 重复包, lose packets, drop packets, packets are lost, packets get lost, packets are dropped, packets get dropped, packet drop, dropped packets, duplicate packets, of packets, of the packets, out of order
   no-links: 互相都不通, 彼此都不通, 全都不通, 都连不上, no node can reach, none can reach, all links, every link, datacenter loses network, cluster loses network
   partial: but both, everything else, other links, all other connections, 但都能, 其他都通, 其他链路, 其余链路, 互相不通
+  own-backup: my backup, our backup, backup work, backup and restore, backup complete, backup is complete, backup under load, online backup, hot backup, 我的备份, 我们的备份, 备份能, 备份可以, 备份是否, 备份完整, 在线备份, 热备份
   partition: partition, split, isolate, cut off, unplug, unreachable, disconnect, netsplit, firewall, loses network, network outage, network failure, network fails, network goes down, 分区, 隔离, 断网, 脑裂, 失联, 网络断, 网络中断, 拔网线, 网线, cannot talk, can t talk, cannot reach, can t reach, cannot see, can t see, cannot communicate, lose contact, lost contact, lose connectivity, lost connectivity, iptables, 不通, 连不上, 断开, 无法通信, 不能通信, 防火墙, !隔离级别, !隔离性, !快照隔离, !事务隔离
   pause: pause, gc, garbage collection, freeze, frozen, sigstop, suspend, hang, stop the world, hung, stw, live migration, froze, 暂停, 卡顿, 卡住, 卡死, 冻结, 停顿, 假死, 挂起
   pre-vote: prevote, pre vote, 预投票, 预选
@@ -166,6 +167,7 @@ cues:
   - [cloned-node-same-id, clone]
   - [lock-fencing, lock]
   - [snapshot-corrupt, snapshot, corrupt]
+  - [restore-own-backup, backup, own-backup, no one-node, no follower-hit]
   - [restore-one-node-from-old-copy, backup]
   - [snapshot-transfer-interrupted, snapshot, transmission, crash]
   - [snapshot-crash-atomicity, snapshot, crash]

@@ -142,7 +142,8 @@ fn the_example_of_each_fault_is_accepted_in_a_suite() {
     let head = head(5).replace("nodes: 5", "nodes: 5, spares: 1, programs: { old: /bin/true }");
     let reference = markdown("faults");
     // The bundled store has no actions, and gives its members by address.
-    for fault in names("faults").into_iter().filter(|fault| fault != "action" && fault != "change-address") {
+    let need_a_store_file = ["action", "change-address", "restore-backup"];
+    for fault in names("faults").into_iter().filter(|fault| !need_a_store_file.contains(&fault.as_str())) {
         let example = reference.lines().filter(|line| line.starts_with(&format!("- {fault}:")));
         let mix: String = example.map(|line| format!("    {line}\n")).collect();
         assert!(!mix.is_empty(), "{fault} has no example");

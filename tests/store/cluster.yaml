@@ -12,6 +12,7 @@ environment:
   HABITS: "{habits}"
   BUGS: "{bugs}"
   VERSION: "{version}"
+  BACKUP: "{shared}/backup"
 ready: { get: /leader }
 leader: { get: /leader, has: "true" }
 startup: 60s
@@ -26,6 +27,9 @@ actions:
   transfer-leader: { at: target, post: /take-over/now }
   add-member: { post: /raft/add, body: "{target}" }
   remove-member: { post: /raft/remove, body: "{target}" }
+  backup: { post: /backup/take }
+  restore: { post: /backup/restore, failed: 421 }
+not-data: "{shared}/backup"
 client:
   port: 8000
   limits: { rate: 20/s }

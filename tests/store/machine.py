@@ -38,6 +38,10 @@ class Machine:
         self.number += 3 if has("gaps") else 1
         return self.number
 
+    def dump(self, *_: object) -> tuple[int, object]:
+        items = list(self.values.items())
+        return OK, items[: len(items) // 2] if has("old-backup") else items
+
     def restore(self, _, values):
         self.values = dict(values)
         return OK, None

@@ -127,6 +127,8 @@ def call(function, key, value):
     status, answer = ask_leader(function, key, value)
     if function == "write" and has("unanswered-writes") and key in UNANSWERED_KEYS:
         return raft.UNKNOWN
+    if function == "append" and strikes("unanswered-appends"):
+        return raft.UNKNOWN
     if function == "delete" and has("unanswered-deletes"):
         return raft.UNKNOWN
     if function == "dequeue" and status == OK and strikes("unanswered-dequeues"):
@@ -273,6 +275,18 @@ def on_resume():
             os.close(descriptor)
 
 
+def back_up() -> tuple[int, None]:
+    status, items = ask_leader("dump", None, None)
+    with open(os.environ["BACKUP"], "w") as backup:
+        json.dump(items, backup)
+    return status, None
+
+
+def restore() -> tuple[int, object]:
+    with open(os.environ["BACKUP"]) as backup:
+        return ask_leader("restore", None, json.load(backup))
+
+
 def post(function: str, key: str, value: object) -> tuple[int, object]:
     if intercepted := startup.intercept(function, key, value):
         return intercepted
@@ -287,6 +301,8 @@ def post(function: str, key: str, value: object) -> tuple[int, object]:
     if function == "rejoin":
         RAFT.needs_rejoin = RAFT.role == "leader"
         return OK, None
+    if function == "backup":
+        return back_up() if key == "take" else restore()
     if function == "mark":
         open(f"{DATA}/{key}", "w").close()
         return OK, None

@@ -5,7 +5,7 @@ use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use crate::control::NewMemberExits;
-use stores::action::ActionCall;
+use stores::action::{ActionCall, RESTORE, RestoreFacts};
 use stores::error::ControlError;
 
 use crate::clock::{COARSE_TICK, ClockFamily, ClockSetting, ClockState};
@@ -160,9 +160,18 @@ impl ClusterControl for Cluster {
     fn act(&self, id: NodeId, call: ActionCall) -> BoxFuture<'_, Result<String, ControlError>> {
         Box::pin(async move {
             let node = self.node(id)?;
-            node.running().ok_or_else(|| ControlError::WrongState(format!("{id} is down")))?;
+            let is_before_start =
+                call.name == RESTORE && self.system.facts().restore == Some(RestoreFacts::BeforeStart);
+            if node.running().is_some() == is_before_start {
+                let state = if is_before_start { "running" } else { "down" };
+                return Err(ControlError::WrongState(format!("{id} is {state}")));
+            }
             self.system.act(&node.spec(&self.nodes), &call).await
         })
+    }
+
+    fn has_backup(&self) -> BoxFuture<'_, bool> {
+        self.system.has_backup()
     }
 
     fn arm_crash_point(&self, armed: &ArmedCrashPoint) -> Result<(), ControlError> {

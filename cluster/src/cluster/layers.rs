@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use std::{fs, io};
 
+use stores::application::LOAD_FOLDER_PREFIX;
 use stores::facts::StoreFacts;
 use stores::node_directory::{self, SHARED};
 
@@ -96,6 +97,9 @@ impl Cluster {
                 by_path.entry(path_alias::of_user(&change.path)).or_default().push((name.clone(), change));
             }
         }
+        by_path.retain(|path, _| {
+            !path.file_name().unwrap_or_default().to_string_lossy().starts_with(LOAD_FOLDER_PREFIX)
+        });
         let mut changes = Vec::from_iter(by_path.into_iter().map(|(path, changes)| LayerChange {
             path,
             is_removed: changes.iter().all(|(_, change)| change.is_removal()),

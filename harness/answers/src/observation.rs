@@ -145,9 +145,10 @@ impl Observation {
             labels,
             ..Self::empty(covered.map_err(|omission| late.unwrap_or(omission.reason)))
         };
-        // A store may rightly complain about the very error that was injected.
+        // A store may rightly complain about the very error that was injected. The application has no such excuse.
         let is_complaint = |observed: &mut ObservedViolation| {
             matches!(observed.violation.harm(), Harm::LoggedError | Harm::FailedAssertion)
+                && ![judge::LOAD, judge::INVARIANTS].contains(&observed.violation.check.as_str())
         };
         let complaints = observation.violations.extract_if(.., is_complaint);
         observation.complaints = complaints.map(|observed| observed.violation).collect();

@@ -252,8 +252,8 @@ pub struct Director {
     cues: Cues,
     writes: WriteControl,
     player: Option<(Player, Finish)>,
-    /// Whether the final reads wait for [`DirectorEvent::Released`].
-    is_held: bool,
+    /// How many times the final reads still wait for [`DirectorEvent::Released`].
+    holds: u32,
     /// How many times the first fault still waits for [`DirectorEvent::Prepared`].
     preparations: u32,
     /// Whether the phase cannot end before the event loop has answered a command.
@@ -275,7 +275,7 @@ impl Director {
             follow_ups: FollowUps::default(),
             calls: CallCounts::default(),
             player: None,
-            is_held: false,
+            holds: 0,
             preparations: 0,
             awaits_event_loop: false,
             cues: Cues::default(),
@@ -309,12 +309,12 @@ impl Director {
 
     /// Lets the final reads wait for [`DirectorEvent::Released`].
     pub fn hold(&mut self) {
-        self.is_held = true;
+        self.holds += 1;
     }
 
     /// Whether the run is only waiting for [`DirectorEvent::Released`].
     pub fn is_holding(&self) -> bool {
-        self.is_held && self.phases.phase() == Phase::Settling
+        self.holds > 0 && self.phases.phase() == Phase::Settling
     }
 
     /// Lets the first fault wait for one more [`DirectorEvent::Prepared`].
@@ -354,7 +354,7 @@ impl Director {
         match (&self.player, self.phases.phase()) {
             (Some((player, _)), Phase::Faults) => player.wants(),
             // Whether the nodes agree.
-            (Some((player, _)), Phase::Settling) if !self.is_held => player.everybody(),
+            (Some((player, _)), Phase::Settling) if self.holds == 0 => player.everybody(),
             _ => WatchList::default(),
         }
     }
@@ -438,10 +438,10 @@ impl Director {
             DirectorEvent::Converged if matches!(self.settings.final_reads, FinalReadMode::AtEachNode(_)) => {
             }
             DirectorEvent::Released => {
-                self.is_held = false;
+                self.holds = self.holds.saturating_sub(1);
                 self.restart_convergence(now);
             }
-            DirectorEvent::Converged if self.phases.phase() == Phase::Settling && !self.is_held => {
+            DirectorEvent::Converged if self.phases.phase() == Phase::Settling && self.holds == 0 => {
                 self.enter(now, Phase::FinalReads, actions);
             }
             DirectorEvent::Due if self.steps_began() => self.play(now, actions, Player::tick),
@@ -684,7 +684,7 @@ impl Director {
                     actions.push(DirectorCommand::Intervene);
                 }
             }
-            Phase::Settling if !self.is_held && self.phases.lasted(now) >= self.settings.settle_limit => {
+            Phase::Settling if self.holds == 0 && self.phases.lasted(now) >= self.settings.settle_limit => {
                 self.enter(now, Phase::FinalReads, actions);
             }
             Phase::FinalReads

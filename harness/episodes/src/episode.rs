@@ -412,7 +412,7 @@ impl<'a> Draft<'a> {
     fn of_crash_points(&mut self, choice: &CrashPointChoice) -> Option<FaultPlan> {
         let step = choice.step(self.options, self.failover_ns, &mut self.random);
         let mut steps = self.subject.store.read_steps(&step, &self.suite.system).ok()?;
-        let has_actions = self.facts.actions().next().is_some();
+        let has_actions = self.facts.harmless_actions().next().is_some();
         let activity = match choice.stage {
             Stage::FirstStart => "$first-start-activity",
             Stage::Recovery if choice.method.is_together => "$restart-all",
@@ -456,7 +456,7 @@ impl<'a> Draft<'a> {
         {
             steps.extend(self.expand("$fault-at-moment").unwrap_or_default());
         }
-        if self.facts.actions().next().is_some() && self.chance(self.options.action_share) {
+        if self.facts.harmless_actions().next().is_some() && self.chance(self.options.action_share) {
             let action = self.expand("$with-action").unwrap_or_default();
             let at = if self.random.random() { 0 } else { steps.len() };
             steps.splice(at..at, action);
@@ -483,7 +483,7 @@ impl<'a> Draft<'a> {
 
     /// The actions of the store file that this episode need not do without.
     fn allowed_actions(&self) -> impl Iterator<Item = &ActionFacts> {
-        self.facts.actions().filter(|action| !self.banned.contains(&action.name.as_str()))
+        self.facts.harmless_actions().filter(|action| !self.banned.contains(&action.name.as_str()))
     }
 
     /// The alternatives that this store has for `$store-action`, and for `$member-change` if it takes one change at a time.

@@ -25,6 +25,7 @@ const CATALOGUE: &[(&str, &str)] = &[
     ("late messages", "消息延迟"),
     ("a wrong clock", "时钟偏差"),
     ("a change of members", "成员变更"),
+    ("the restore of a backup", "恢复备份"),
     ("an upgrade", "升级"),
     // Situations of a node.
     ("leads with a bare majority", "作为 leader 只有刚过半数的支持"),
@@ -69,6 +70,9 @@ const CATALOGUE: &[(&str, &str)] = &[
     ("empty values", "空值"),
     ("deleted keys", "已删除的键"),
     ("a member that is removed for good", "永久移除成员"),
+    ("your own load", "你自己的负载"),
+    ("your own invariants", "你自己的不变量"),
+    ("clients that retry", "会重试的客户端"),
     ("the coverage of functions", "函数覆盖率"),
     ("file descriptors", "文件描述符"),
     ("sockets", "套接字"),

@@ -51,7 +51,7 @@ fn the_bundled_node_takes_every_step_of_the_grammar() {
         drawn.extend(plan.steps.iter().filter_map(FaultStep::fault).map(|used| used.fault.clone()));
     }
     // Only a store file gets these.
-    drawn.extend(["action", "remove-member", "change-address"].map(str::to_owned));
+    drawn.extend(["action", "remove-member", "change-address", "restore-backup"].map(str::to_owned));
     assert_eq!(drawn, fault_patterns::drawn_faults().into_iter().map(str::to_owned).collect());
 }
 

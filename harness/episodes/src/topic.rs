@@ -84,7 +84,7 @@ static LEAKS: [EpisodeTopic; 2] = [
 ];
 const OF_LEAKS: EpisodeTopic = EpisodeTopic { strategy: Strategy::Leaks, takes_large_values: false, ..USUAL };
 
-static OTHERS: [EpisodeTopic; 11] = [
+static OTHERS: [EpisodeTopic; 13] = [
     // A follower that lags elects a new leader, which is gone before that follower has caught up.
     EpisodeTopic {
         id: "short-terms-by-partitions",
@@ -125,6 +125,22 @@ static OTHERS: [EpisodeTopic; 11] = [
         id: "new-names",
         turns: |subject| u32::from(subject.suite().system.facts().addressing == Addressing::Names),
         plan: |draft, _, _| draft.of_new_addresses(),
+        ..USUAL
+    },
+    // Answers are lost just before the leader is, so that clients repeat updates which its successor has.
+    EpisodeTopic {
+        id: "lost-answers",
+        turns: |subject| 4 * u32::from(!subject.suite().system.facts().request_ids.is_empty()),
+        workload: |subject, number| with_ids(subject).into_iter().cycle().nth(number),
+        plan: |draft, _, options| draft.of_turns("$lost-answers", 3, &options.topics),
+        ..USUAL
+    },
+    // A backup is taken, perhaps under a fault, and restored on empty nodes.
+    EpisodeTopic {
+        id: "backups",
+        turns: |subject| 4 * u32::from(subject.suite().system.facts().restore.is_some()),
+        workload: |subject, number| with_lasting_writes(subject).into_iter().cycle().nth(number),
+        plan: |draft, _, options| draft.of_backup(&options.topics),
         ..USUAL
     },
     // Many clients run transactions on few keys, without any fault.
@@ -172,6 +188,24 @@ const REQUESTED: EpisodeTopic = EpisodeTopic { strategy: Strategy::Requested, ..
 
 fn is_requested(subject: &Subject, fault: OptionalFault) -> u32 {
     subject.with.contains(&fault).into()
+}
+
+/// The workloads with calls that have ids. Those that show a repeated update best come first.
+fn with_ids(subject: &Subject) -> Vec<&str> {
+    let ids = subject.suite().system.facts().request_ids.clone();
+    let has_ids =
+        |base: &&suite::Suite| base.functions().iter().any(|called| ids.iter().any(|id| id == called));
+    let mut kinds =
+        Vec::from_iter(subject.bases.iter().filter(has_ids).map(|base| base.workload.kind.as_str()));
+    kinds.sort_by_key(|kind| !["append", "counter"].contains(kind));
+    kinds
+}
+
+/// The workloads whose clients can go on after a restore has taken writes back.
+fn with_lasting_writes(subject: &Subject) -> Vec<&str> {
+    let mut kinds = subject.workload_kinds();
+    kinds.retain(|kind| ["register", "append", "set", "txn", "bank"].contains(kind));
+    kinds
 }
 
 fn keeps_data(subject: &Subject) -> bool {
@@ -303,7 +337,7 @@ mod tests {
     fn a_few_episodes_have_each_topic_that_the_store_can_take() {
         let etcd = Subject { fails_over: true, ..subject("etcd-gateway") };
         let ids = turns(Strategy::Rounds, &etcd, 14);
-        assert_eq!((ids[0], BTreeSet::from_iter(&ids).len()), (SITUATIONS.id, 7), "{ids:?}");
+        assert_eq!((ids[0], BTreeSet::from_iter(&ids).len()), (SITUATIONS.id, 8), "{ids:?}");
         assert_eq!(BTreeSet::from_iter(turns(Strategy::Rounds, &subject("nats"), 30)).len(), 2);
         assert_eq!(turns(Strategy::Requested, &subject("nats"), 1), [""; 0]);
     }
@@ -319,6 +353,22 @@ mod tests {
                 let crashes = count("kill") + count("power-failure");
                 assert_eq!((count("partition"), crashes), expected, "{store}: {suite:?}");
             }
+        }
+    }
+
+    #[test]
+    fn a_restore_follows_its_backup_and_no_other_episode_takes_either() {
+        let etcd = Subject { fails_over: true, ..subject("etcd-gateway") };
+        let of_backups = |topic, seed| {
+            let suite = drawn(&etcd, topic, seed);
+            let names = faults(&suite).into_iter().map(|used| {
+                nemesis::settings::text(&used.settings, "name").unwrap_or(&used.fault).to_owned()
+            });
+            Vec::from_iter(names.filter(|name| name.contains("backup") || name.contains("restore")))
+        };
+        for seed in 0..20 {
+            assert_eq!(of_backups("backups", seed), ["backup", "restore-backup"]);
+            assert_eq!(of_backups("patterns", seed), [""; 0]);
         }
     }
 

@@ -385,6 +385,9 @@ impl FailedRun<'_> {
             NODES_STAY_UP => return exits.into_iter().map(of_exit).collect(),
             "never" => StoreMessage::of_never_lines(&dir),
             "assertions" => StoreMessage::of_assertions(&dir),
+            name @ (judge::LOAD | judge::INVARIANTS) => {
+                StoreMessage::of_application(name, &self.plan.suite.system.facts(), &dir, self.record)
+            }
             _ => Vec::new(),
         };
         messages.into_iter().map(|message| cause.with_message(message)).collect()

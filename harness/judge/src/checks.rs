@@ -49,7 +49,8 @@ pub(super) fn judge(
     let mut checks = Vec::new();
     for (check, judged) in suite.checks.iter().zip(of_traces) {
         if let Some(judged) = judged {
-            checks.push(judged);
+            // The traces of a restored cluster begin anew.
+            checks.extend(recorded.restores.is_empty().then_some(judged));
         } else if is_reported(check) {
             let begun = Instant::now();
             if let Some(verdict) = reported::verdict(check, &facts, dir, recorded) {

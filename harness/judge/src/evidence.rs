@@ -19,6 +19,7 @@ use rundir::layout::RunDir;
 use rundir::{EndRecord, FaultOutcome, FaultSpan, MEMORY, MemorySample, Phase, RunRecord, StepRecord};
 
 use super::reported::assertions::Assertions;
+use super::restores::Restores;
 use super::{FaultCounts, JudgeLimits, LeakCheck};
 
 /// Everything that is judged.
@@ -36,6 +37,7 @@ pub struct RecordedRun {
     pub trace_spent: Option<Cause>,
     pub assertions: Assertions,
     pub faults: FaultsRecord,
+    pub(crate) restores: Restores,
     /// The steps of the scenario, as far as they were taken.
     pub steps: Vec<StepRecord>,
     /// The file that records what the nodes held in memory.
@@ -111,6 +113,7 @@ pub(super) fn read(dir: &RunDir) -> RecordedRun {
     }
     recorded.faults = FaultsRecord::new(dir.fault_spans());
     recorded.reading_remarks.extend(recorded.faults.remarks());
+    recorded.restores = Restores::read(dir, &recorded.faults.spans);
     recorded.assertions = Assertions::read(dir);
     recorded.steps = dir.step_records();
     recorded.memory = Some(dir.file(MEMORY));

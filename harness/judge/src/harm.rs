@@ -7,7 +7,7 @@ use checker::properties::{self, Harm};
 use rundir::RunRecord;
 use suite::{AUDIT, Suite};
 
-use crate::{COMMAND, Check, NODES_STAY_UP, RECOVERS};
+use crate::{COMMAND, Check, INVARIANTS, LOAD, NODES_STAY_UP, RECOVERS};
 
 /// What a violation of the check with this name shows, if nothing more is known about the run.
 pub fn harm_of(check: &str) -> Harm {
@@ -17,7 +17,7 @@ pub fn harm_of(check: &str) -> Harm {
         NODES_STAY_UP => Harm::NodeDown,
         COMMIT_ADVANCES => Harm::StuckNode,
         "never" => Harm::LoggedError,
-        "assertions" => Harm::FailedAssertion,
+        "assertions" | INVARIANTS | LOAD => Harm::FailedAssertion,
         "live" => Harm::NoProgress,
         "stalls" | "degrades" | "behaviour" | COMMAND => Harm::UnmetExpectation,
         _ => properties::find(check).map_or(Harm::WrongAnswer, |kind| kind.shows),
@@ -117,7 +117,18 @@ mod tests {
     fn the_manual_has_each_check_in_the_row_of_its_harm() {
         let page = include_str!("../../../docs/reference/results.md");
         let of_suites = suite::vocabulary().checks.into_iter().map(|check| check.entry.name);
-        let others = [AUDIT, RECOVERS, NODES_STAY_UP, COMMAND, "live", "stalls", "degrades", "behaviour"];
+        let others = [
+            AUDIT,
+            RECOVERS,
+            NODES_STAY_UP,
+            COMMAND,
+            LOAD,
+            INVARIANTS,
+            "live",
+            "stalls",
+            "degrades",
+            "behaviour",
+        ];
         for name in of_suites.chain(others) {
             let harm = harm_of(name);
             let start = format!("| `{}` |", json!(harm).as_str().unwrap());

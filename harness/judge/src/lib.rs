@@ -28,6 +28,7 @@
 //!   because a violation could be a false alarm. `limitations` lists all such cases.
 //! * A claim such as "fixed" needs a [`Covered`] from [`Exercised::covers`]. An exit code is not enough.
 
+mod application;
 mod audit;
 mod checks;
 mod claims;
@@ -55,6 +56,7 @@ pub mod proof;
 mod recovery;
 mod refusals;
 mod reported;
+mod restores;
 mod rule;
 pub mod stack;
 mod stated;
@@ -104,6 +106,10 @@ pub const RECOVERS: &str = "recovers";
 pub const NODES_STAY_UP: &str = "nodes-stay-up";
 /// The check that the command beside a run ends with exit code 0.
 pub const COMMAND: &str = "command";
+
+/// The checks of the load and of the invariants that a store file names.
+pub const LOAD: &str = "load";
+pub const INVARIANTS: &str = "invariants";
 
 /// A judged run with what it was judged from.
 pub struct Judgement {
@@ -196,6 +202,9 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     checks.extend(claims::judge(suite, dir, recorded));
     checks.extend(recovery::always(suite, recorded));
     remarks.extend(guests::amend(suite, recorded, &mut checks));
+    let mut application = application::judge(plan, recorded);
+    checks.append(&mut application.checks);
+    remarks.append(&mut application.remarks);
 
     let of_host = host_limits::excuse(dir, recorded, &mut checks);
     let record = recorded.record.as_ref();
@@ -203,7 +212,9 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     let (unscaled, of_breakpoint) = (voided(Remedy::OtherTimers), voided(Remedy::NoBreakpoints));
     let low_disk = record.and_then(limitations::low_host_disk).filter(|_| of_host.is_some());
     remarks.extend(low_disk.map(|(disk, _)| disk.amounts()));
-    recorded.limit = of_host.or_else(|| doubt::of_run(record?, &checks));
+    let of_restore =
+        recorded.restores.failure.as_ref().map(|why| format!("the backup was not restored: {why}"));
+    recorded.limit = of_host.or(of_restore).or_else(|| doubt::of_run(record?, &checks));
     let recorded = &*recorded;
     let doubt = recorded.limit.clone().or(of_breakpoint);
     if unscaled.is_some() || doubt.is_some() {
@@ -233,10 +244,12 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
         audit.unchecked,
         of_record.unwrap_or_default(),
         of_idle_checks,
+        application.unchecked,
     ];
     remarks.extend(exercised.add_unchecked(unchecked.concat()));
     let vacuous = vacuity::vacuity(plan, recorded, &exercised)
         .or_else(|| guests::vacuity(suite, recorded))
+        .or(application.vacuous)
         .or_else(|| vacuity::stated_by_steps(plan, recorded))
         .or_else(|| unchecked::vacuity(plan, dir, recorded, &checks, &exercised));
     remarks.extend(remarks_on_limits(plan, &checks, recorded));

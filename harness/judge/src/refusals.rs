@@ -9,6 +9,8 @@ use std::collections::BTreeMap;
 use checker::history::{Outcome, Recording, visible};
 use stores::obstacle::excerpt;
 
+use crate::restores::TAKEN_BACK;
+
 /// How many kinds of answer are named, and how many characters of each.
 const KINDS_MAX: usize = 4;
 const LENGTH_MAX: usize = 60;
@@ -16,6 +18,13 @@ const LENGTH_MAX: usize = 60;
 /// The sentences for the report.
 pub(super) fn remarks(history: &Recording, final_reads_from: Option<usize>) -> Vec<String> {
     of_updates(history).into_iter().chain(of_reads(history, final_reads_from)).collect()
+}
+
+fn refusal(outcome: Option<&Outcome>) -> Option<&str> {
+    match outcome? {
+        Outcome::Failed(why) if why != TAKEN_BACK => Some(why),
+        _ => None,
+    }
 }
 
 /// `None` unless most reads failed. The final reads count only if no read was ever answered, because followers may refuse them.
@@ -28,7 +37,7 @@ fn of_reads(history: &Recording, final_reads_from: Option<usize>) -> Option<Stri
     let (mut count, mut failed, mut last) = (0, 0, None);
     for call in reads().take_while(|call| call.invoked.index < end) {
         count += 1;
-        if let Some(Outcome::Failed(why)) = call.outcome {
+        if let Some(why) = refusal(call.outcome) {
             failed += 1;
             last = Some(why);
         }
@@ -44,7 +53,7 @@ fn of_reads(history: &Recording, final_reads_from: Option<usize>) -> Option<Stri
 fn of_updates(history: &Recording) -> Option<String> {
     let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
     for call in history.operations().filter(|call| workloads::is_write(call.op)) {
-        if let Some(Outcome::Failed(why)) = call.outcome {
+        if let Some(why) = refusal(call.outcome) {
             // Details that differ from call to call follow a colon.
             let kind = why.split(": ").next().unwrap_or_default();
             *counts.entry(&kind[..kind.floor_char_boundary(LENGTH_MAX)]).or_default() += 1;

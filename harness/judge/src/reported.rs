@@ -21,6 +21,7 @@ use suite::{CheckUse, Suite};
 
 use super::evidence::{RecordedRun, lines};
 use super::limitations::{self, Effect, Unseen};
+use super::restores::Restores;
 use super::{undecided, violated};
 
 /// How many lines are shown as evidence, and how many kinds of line get a remark.
@@ -51,7 +52,7 @@ pub(super) fn verdict(
         // A node that a fault still keeps out need not catch up.
         COMMIT_ADVANCES if !recorded.faults.left.is_empty() => commit_advances(None),
         COMMIT_ADVANCES => commit_advances(recorded.record.as_ref()),
-        name => events::checks::judge(name, facts, &|| Box::new(reports(dir)))?,
+        name => of_each_generation(name, facts, dir, &recorded.restores)?,
     };
     match verdict {
         Verdict::Holds(Coverage { examined: 0, unit, .. }) => {
@@ -59,6 +60,21 @@ pub(super) fn verdict(
         }
         verdict => Some(verdict),
     }
+}
+
+/// Reports from before a restore are not compared with those after it.
+fn of_each_generation(check: &str, facts: &StoreFacts, dir: &RunDir, restores: &Restores) -> Option<Verdict> {
+    let mut sum = Coverage::default();
+    for generation in restores.generations() {
+        let own = move |report: &Report| restores.generation(report.t) == Some(generation);
+        match events::checks::judge(check, facts, &|| Box::new(reports(dir).filter(own)))? {
+            Verdict::Holds(coverage) => {
+                sum = Coverage { examined: sum.examined + coverage.examined, ..coverage }
+            }
+            other => return Some(other),
+        }
+    }
+    Some(Verdict::Holds(sum))
 }
 
 fn holds(examined: u64, unit: &str) -> Verdict {

@@ -24,6 +24,13 @@ use super::store::{ANSWER_LIMIT, ELECTION_LIMIT, Trial};
 const RETRY_AFTER: Duration = Duration::from_millis(500);
 const ELECTION_TRIES: u64 = 3;
 
+pub(super) fn does_not_work(action: &str, why: &str) -> String {
+    format!(
+        "the action `{action}` does not work: {}\n  to fix it: check its request, `at` and `done`. If it is slow, raise `within`",
+        checker::history::visible(why)
+    )
+}
+
 impl Trial {
     /// The faults that the actions make possible, each with its name for the user.
     fn faults_of_actions(&self) -> Vec<(String, &'static FaultKind, Params)> {
@@ -57,7 +64,7 @@ impl Trial {
             .filter(|(order, _)| can(order))
             .filter_map(|(_, fault)| made(fault, fault, &follower));
         known
-            .chain(self.facts.actions().filter_map(|action| {
+            .chain(self.facts.harmless_actions().filter_map(|action| {
                 made(&action.name, "action", &[("name", &action.name), ("target", &action.target)])
             }))
             .collect()
@@ -80,13 +87,13 @@ impl Trial {
         }
         for (name, kind, settings) in self.faults_of_actions() {
             if let Err(why) = self.act(&name, kind, &settings).await {
-                mistakes.push(format!("the action `{name}` does not work: {}\n  to fix it: check its request, `at` and `done`. If it is slow, raise `within`", checker::history::visible(&why)));
+                mistakes.push(does_not_work(&name, &why));
             }
         }
         mistakes
     }
 
-    async fn act(&self, name: &str, kind: &FaultKind, settings: &Params) -> Result<(), String> {
+    pub(super) async fn act(&self, name: &str, kind: &FaultKind, settings: &Params) -> Result<(), String> {
         let control: Arc<dyn ClusterControl> = self.cluster.clone();
         let nemesis = Nemesis::new(Arc::clone(&control), Box::new(std::io::sink()))
             .map_err(|error| error.to_string())?;

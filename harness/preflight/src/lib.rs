@@ -7,6 +7,7 @@
 #![forbid(unsafe_code)]
 
 mod actions;
+mod application;
 mod calls;
 mod failover;
 mod findings;
@@ -144,7 +145,7 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     say("start", &format!("{who} after {}", took(begun)));
     let mut reporter = recording::reporter::Reporter::new(cluster.clone())?;
     let mut trial = Trial::new(cluster);
-    let mut mistakes = examine(&mut trial, begun).await;
+    let mut mistakes = examine(&mut trial, directory, begun).await;
     mistakes.extend(trial.logs(&mut reporter));
     let unreachable_data = trial.data_places();
     let locked = locked_in_several();
@@ -180,7 +181,7 @@ fn without_verdict(why: &str) -> Exit {
 }
 
 /// Tries a cluster that was started at this time, and returns the mistakes that it finds.
-async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
+async fn examine(trial: &mut Trial, directory: &Path, begun: Instant) -> Vec<String> {
     if trial.groups.is_empty() {
         return vec!["the store has no update to try\n  to fix it: describe `write`, or another update, under `client`".to_owned()];
     }
@@ -221,6 +222,7 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
     }
     mistakes.extend(weaker_level);
     mistakes.extend(trial.status().await);
+    mistakes.extend(trial.application(directory).await.err());
     match leader {
         Err(mistake) => mistakes.insert(0, mistake),
         Ok(leader) if mistakes.is_empty() => {
@@ -232,6 +234,7 @@ async fn examine(trial: &mut Trial, begun: Instant) -> Vec<String> {
             if mistakes.is_empty() {
                 mistakes.extend(trial.actions().await);
                 mistakes.extend(trial.storage());
+                mistakes.extend(trial.backup().await.err());
             }
         }
         Ok(_) => {}

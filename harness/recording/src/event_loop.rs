@@ -46,6 +46,7 @@ use stores::client::{Client, Completion};
 use stores::system::{NodeId, Outlook, StoreFacts, View};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender};
 
+use super::application::Application;
 use super::audit_tasks::AuditTasks;
 use super::census::{Baseline, BaselineState};
 use super::clock::RunClock;
@@ -63,6 +64,7 @@ use super::output::{self, PROGRESS_EVERY};
 use super::planned::FaultReport;
 use super::post_run_probes::{self, InterruptibleWait, LateEvent, PostRunProbes};
 use super::prober::Prober;
+use super::retries::Retries;
 use super::scripted::{ScriptRunner, StepCall};
 use super::served::Served;
 use super::timer_delay::TimerDelay;
@@ -133,6 +135,8 @@ pub(super) enum Incoming {
         completion: Completion,
     },
     Guest(GuestEvent),
+    /// The load of the store file has run for the last time.
+    LoadEnded,
     /// The user has interrupted the run, or it cannot get a verdict any more.
     Interrupted,
     /// The hunt that has started this run has no more time for its faults.
@@ -172,6 +176,9 @@ pub(super) struct EventLoop {
     pub(super) scripted: Option<ScriptRunner>,
     /// `None` for a run without a socket.
     pub(super) guests: Option<Guests>,
+    pub(super) application: Option<Application>,
+    /// `None` unless the calls have ids.
+    pub(super) retries: Option<Arc<Retries>>,
     /// `None` if nothing waits for events, and the store reports none.
     pub(super) watch: Option<NodeWatch>,
     /// How often each moment happened during the faults; `None` if nothing waits for one.
@@ -268,6 +275,8 @@ impl EventLoop {
             freezes: self.clock.freezes(self.state.freezes.start),
             log_lines: self.watch.as_ref().map_or(0, |watch| watch.log_lines),
             guests: self.guests.as_ref().map(Guests::record),
+            application: self.application.as_ref().map(Application::record),
+            retries: self.retries.as_ref().map(|retries| *retries.counts.lock()),
             ..super::points::record(&self.cluster, self.clock)
         };
         super::limitations::note_end_of_history(&mut record, &self.cluster);
@@ -316,11 +325,15 @@ impl EventLoop {
             dir: self.dir,
             absent_until: self.state.readers.absent_until,
             overdue: self.state.readers.overdue,
+            application: self.application,
             wait,
         }
     }
 
     async fn play(&mut self) -> Result<RunEnd> {
+        if let Some(end) = self.begin_application().await? {
+            return Ok(end);
+        }
         let moments = rundir::plan::moments(&self.plan.suite);
         self.state
             .entries
@@ -422,6 +435,7 @@ impl EventLoop {
             Incoming::ReadersAwaited { shows_loss, nodes } => self.choose_readers(now, shows_loss, nodes),
             Incoming::Executed { ticket, result } => self.executed(now, ticket, result),
             Incoming::Answered { call, completion } => self.answered(now, call, completion),
+            Incoming::LoadEnded => self.handle_at(now, DirectorEvent::Released),
             Incoming::Guest(event) => self.handle_guest_event(now, event),
             // On such a host the healing would take as long as the rest of the run.
             Incoming::Interrupted if super::host_limits::is_overloaded() => Ok(Some(RunEnd::Interrupted)),
@@ -611,6 +625,9 @@ impl EventLoop {
             self.members.note_healing();
         }
         self.audit.enter(phase);
+        if let Some(application) = &self.application {
+            application.enter(phase, phase == Phase::Settling && self.state.recovered_after.is_some());
+        }
         self.state.phases.push(PhaseRecord { phase, at: now, events: self.history.events() });
         output::event(&RunEvent::Phase { at: now, phase });
     }

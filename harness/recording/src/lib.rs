@@ -3,6 +3,7 @@
 //! Started by the crate `runs` for each run, so that its death, however it dies, ends a run and nothing else. It
 //! gives no verdict: it uses the rules of the judge only to know when it has asked enough.
 
+mod application;
 mod audit;
 mod audit_tasks;
 mod baseline;
@@ -31,6 +32,7 @@ mod memory;
 mod moments;
 mod node_probe;
 mod node_repairs;
+mod node_variables;
 mod observation;
 mod output;
 mod planned;
@@ -40,6 +42,7 @@ mod prober;
 pub mod recorder;
 pub mod reporter;
 mod rereads;
+mod retries;
 mod scripted;
 mod served;
 mod speed;
@@ -54,6 +57,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+pub use application::try_application;
 use audit::Auditor;
 use clock::RunClock;
 pub use clock::raw_now;
@@ -407,7 +411,8 @@ fn save_for_later_episodes(
     cluster: &Cluster,
     audit: Option<&rundir::audit::AuditRecord>,
 ) {
-    if let (Some(folder), Some(audit)) = (&plan.save_files_to, audit)
+    // A load expects a new cluster.
+    if let (Some(folder), Some(audit), None) = (&plan.save_files_to, audit, &cluster.system().facts().load)
         && let Err(error) = audit::save_files(folder, cluster, audit, plan, &dir.fault_spans())
     {
         tracing::warn!("the files of the nodes could not be saved: {error}");
@@ -502,6 +507,30 @@ fn cluster_options(plan: &Plan, dir: &RunDir, guests: &GuestArgs) -> Result<Clus
     })
 }
 
+/// Keeps the run open for the steps of a session, and its final reads waiting for a command.
+fn wait_for(guests: &Guests, director: &mut Director) {
+    if guests.record().is_live {
+        director.stay_open();
+    }
+    if guests.has_command() {
+        director.hold();
+    }
+}
+
+/// The timeout of the clients' calls, and their retries if they make any.
+fn calling(
+    cluster: &Arc<Cluster>,
+    suite: &suite::Suite,
+    background: Background,
+) -> (Duration, Option<Arc<retries::Retries>>) {
+    let usual = suite.op_timeout();
+    match background {
+        Background::Clients => (usual, retries::Retries::of(cluster, suite, usual)),
+        Background::Nobody if cluster.system().facts().may_be_slow => (usual.max(LAST_CLIENT_TIMEOUT), None),
+        Background::Nobody => (LAST_CLIENT_TIMEOUT, None),
+    }
+}
+
 fn event_loop(
     plan: &Plan,
     dir: &RunDir,
@@ -519,13 +548,15 @@ fn event_loop(
     let serving = facts.serving(suite.system.nodes);
     // Clients are spread evenly, so that some are at home on every side of any partition.
     let homes: Vec<NodeId> = serving.into_iter().cycle().take(plan.callers()).collect();
-    let op_timeout = match settings.background {
-        Background::Clients => suite.op_timeout(),
-        Background::Nobody if facts.may_be_slow => suite.op_timeout().max(LAST_CLIENT_TIMEOUT),
-        Background::Nobody => LAST_CLIENT_TIMEOUT,
-    };
+    let (op_timeout, retries) = calling(&cluster, suite, settings.background);
     cluster.system().use_transaction_options(TransactionOptions::of(&suite.workload.settings));
-    let clients = homes.iter().map(|home| cluster.connect(*home, op_timeout)).collect();
+    let connect = |home: &NodeId| {
+        retries.as_ref().map_or_else(|| cluster.connect(*home, op_timeout), |retries| retries.client(*home))
+    };
+    let clients = homes.iter().map(connect).collect();
+    if is_live || suite.script.as_ref().is_some_and(Script::asks_conditions) {
+        cluster.system().observe_conditions();
+    }
     // The logs and traces are followed only if a step waits for an event, or if the store file says how to read them.
     let cues = Cues::of(plan);
     let has_moments = is_live
@@ -541,12 +572,7 @@ fn event_loop(
     if let Some(script) = &suite.script {
         director = director.playing(script, &**cluster.system(), suite.system.nodes, suite.system.spares);
     }
-    if is_live {
-        director.stay_open();
-    }
-    if guests.as_ref().is_some_and(Guests::has_command) {
-        director.hold();
-    }
+    guests.iter().for_each(|guests| wait_for(guests, &mut director));
     let scripted = suite.script.is_some().then(|| {
         ScriptRunner::new(StepExecutor::new(cluster.clone(), faults.clone(), plan.streams.faults), dir)
     });
@@ -560,6 +586,8 @@ fn event_loop(
         moments: has_moments.then(BTreeMap::new),
         scripted: scripted.transpose()?,
         guests,
+        application: application::Application::of(&cluster, clock).filter(|_| plan.takes_application()),
+        retries,
         history: HistoryFile::create(&dir.file("history.jsonl"))?,
         exits: exits::Exits::new(cluster.clone(), faults.members.clone(), clock, suite.script.is_some()),
         members: faults.members.clone(),

@@ -14,6 +14,7 @@ use parking_lot::{Mutex, MutexGuard};
 use rundir::Nanos;
 use rundir::exits::ExitFacts;
 use rundir::roster::{ListedMembers, MemberFact, Roster, Touches};
+use stores::action::{BACKUP, RESTORE};
 use stores::described::Keeps;
 use stores::facts::StoreFacts;
 use stores::order::{MemberChange, MemberRole, Order};
@@ -144,7 +145,11 @@ impl MemberLog {
                     self.note_once(MemberFact::RemovalSent { node });
                 }
             }
-            Target::Acted(acted) if self.is_scenario && !acted.has_undo => {
+            Target::Acted(acted)
+                if self.is_scenario
+                    && !acted.has_undo
+                    && ![BACKUP, RESTORE].contains(&acted.name.as_str()) =>
+            {
                 for &node in &acted.targets {
                     self.note_once(MemberFact::LastingAction { node });
                 }

@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod application;
 pub mod audit;
 pub mod exits;
 mod fault_span;
@@ -198,6 +199,12 @@ pub struct RunRecord {
     pub undecided_start: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub guests: Option<guests::GuestRecord>,
+    /// `None` unless the load or the invariants of the store file have taken part.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub application: Option<application::ApplicationRecord>,
+    /// `None` unless the clients retry.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub retries: Option<application::RetryCounts>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -303,6 +310,8 @@ impl RunRecord {
             unformed: None,
             undecided_start: None,
             guests: None,
+            application: None,
+            retries: None,
             node_repairs: Vec::new(),
             versions: Default::default(),
         }

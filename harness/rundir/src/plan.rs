@@ -285,6 +285,12 @@ impl Plan {
         }
     }
 
+    /// Whether the load and the invariants of a store file take part. They need a healthy cluster first, and a load would disturb the steps of a rule.
+    pub fn takes_application(&self) -> bool {
+        self.first_start_faults().next().is_none()
+            && self.suite.script.as_ref().is_none_or(|script| script.rule.is_none())
+    }
+
     /// The faults that begin before the cluster does.
     pub fn first_start_faults(&self) -> impl Iterator<Item = &Planned> {
         self.faults.iter().filter(|fault| nemesis::faults::strikes_first_start(&fault.kind, &fault.params))

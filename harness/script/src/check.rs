@@ -34,6 +34,8 @@ pub struct CheckContext<'w> {
     pub nodes: Option<u16>,
     /// The failpoints of the system; empty where it has none.
     pub points: &'w [&'static str],
+    /// The names of the conditions and invariants of its store file.
+    pub conditions: Vec<&'w str>,
     /// The functions whose answers the system reports.
     pub tells: &'w [Function],
     /// The events that can be seen of it.
@@ -211,6 +213,7 @@ fn example(takes: Parameter) -> &'static str {
         Parameter::Messages => "h",
         Parameter::Point => "mid_apply",
         Parameter::Event => "vote",
+        Parameter::Condition => "idle",
     }
 }
 
@@ -235,6 +238,7 @@ fn argument(arg: &Expr, takes: Parameter, context: &CheckContext<'_>, out: &mut 
         Parameter::Label => (own(&names.labels), "label"),
         Parameter::Messages => (own(&names.messages), "label of held messages"),
         Parameter::Point => (context.points.to_vec(), "failpoint"),
+        Parameter::Condition => (context.conditions.clone(), "condition or invariant"),
         Parameter::Event => {
             let mut known = context.events.names();
             for event in &context.logged {
@@ -350,6 +354,7 @@ mod tests {
             names: &names,
             nodes: Some(3),
             points: &["mid_apply", "before_fsync"],
+            conditions: Vec::new(),
             tells: &told,
             events: EventKinds::TRACED,
             logged: vec![LogEvent::Install, LogEvent::GotVote, LogEvent::Leader],

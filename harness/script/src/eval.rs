@@ -270,11 +270,10 @@ impl EvalContext<'_> {
                 let point = args.get(1).and_then(word);
                 Some(ExprValue::Truth(held.iter().any(|held| point.is_none_or(|point| held.point == point))))
             }
-            Function::HeldBack => {
-                let (node, filter) = self.scene.messages.get(word(args.first()?)?)?;
-                let messages = self.view(*node)?.messages.as_ref()?;
-                number(Some(messages.held.iter().filter(|seen| filter.matches(seen)).count() as u64))
+            Function::Holds => {
+                view()?.conditions.get(word(args.get(1)?)?).map(|fits| ExprValue::Truth(*fits))
             }
+            Function::HeldBack => number(self.held_back(word(args.first()?)?)),
             Function::Running => state(ProcessState::Running),
             Function::Paused => state(ProcessState::Paused),
             Function::Exited => state(ProcessState::Down),
@@ -289,6 +288,12 @@ impl EvalContext<'_> {
             Function::Events => self.events(args, filters).map(|count| ExprValue::Number(count as i128)),
             _ => self.of_operation(function, word(args.first()?)?),
         }
+    }
+
+    fn held_back(&self, label: &str) -> Option<u64> {
+        let (node, filter) = self.scene.messages.get(label)?;
+        let messages = self.view(*node)?.messages.as_ref()?;
+        Some(messages.held.iter().filter(|seen| filter.matches(seen)).count() as u64)
     }
 
     fn of_operation(&self, function: Function, name: &str) -> Option<ExprValue> {

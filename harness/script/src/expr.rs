@@ -157,6 +157,8 @@ pub enum Parameter {
     Point,
     /// The kind of an event.
     Event,
+    /// A condition or an invariant of the store file.
+    Condition,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -270,6 +272,7 @@ functions! {
     HeldBack = "held_back"(Messages) -> Number, "How many messages are held under this label.";
     Running = "running"(Node) -> Truth, "Its process runs.";
     Ready = "ready"(Node) -> Truth, "It answers when it is asked for its status.";
+    Holds = "holds"(Node, Condition) -> Truth, "It gives the expected answer to this condition or invariant of its store file.";
     Paused = "paused"(Node) -> Truth, "Its process is stopped.";
     Exited = "exited"(Node) -> Truth, "It has no process.";
     RefusedStart = "refused_start"(Node) -> Truth, "At its last start, it exited without an answer.";
@@ -335,6 +338,7 @@ impl Function {
             | Function::Exited
             | Function::RefusedStart
             | Function::Ready
+            | Function::Holds
             | Function::Crashed
             | Function::Primaries
             | Function::Proxies

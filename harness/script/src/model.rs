@@ -14,7 +14,8 @@ use stores::messages::{MessageAction, MessageKind};
 use stores::order::{FailpointAction, MemberRole, Order};
 use stores::system::Bootstrap;
 
-use super::expr::Text;
+use super::expr::{Expr, ExprKind, Function, Text};
+
 pub use super::operation::{OpExpect, OpFunction, Retries, ScriptCall, StepOperation, Via, WriteUse};
 use super::rule::Rule;
 
@@ -527,6 +528,15 @@ impl Script {
             step.conditions().iter().for_each(|text| kinds = kinds.and(text.expr.events()))
         });
         kinds
+    }
+
+    /// Whether a step asks for a condition or an invariant of the store file.
+    pub fn asks_conditions(&self) -> bool {
+        let mut is_asked = false;
+        let mut visit =
+            |expr: &Expr| is_asked |= matches!(expr.kind, ExprKind::Call { function: Function::Holds, .. });
+        self.walk(&mut |step| step.conditions().iter().for_each(|text| text.expr.walk(&mut visit)));
+        is_asked
     }
 
     /// The moments that its steps wait for.

@@ -87,7 +87,7 @@ impl RecordedFaults {
     pub fn new(recorded: &Recorded, check: &Check) -> Result<Self, Failure> {
         let plan = &recorded.plan;
         let name = check.name.as_str();
-        if ![RECOVERS, NODES_STAY_UP, AUDIT].contains(&name)
+        if ![RECOVERS, NODES_STAY_UP, AUDIT, judge::LOAD, judge::INVARIANTS, "assertions"].contains(&name)
             && plan.suite.checks.iter().all(|used| used.check != name)
         {
             return Err(Failure::usage(format!(

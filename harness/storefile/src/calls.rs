@@ -3,7 +3,7 @@
 use serde_json::Value;
 use stores::described::sql::SqlClient;
 use stores::described::{
-    CallTemplate, ClientDescription, FUNCTIONS, RequestTemplate, StoreSetting, TLS_FILES,
+    CallTemplate, ClientDescription, FUNCTIONS, OF_REQUEST_IDS, RequestTemplate, StoreSetting, TLS_FILES,
 };
 use stores::facts::CallLimits;
 use util::suggest;
@@ -41,7 +41,10 @@ keys! {
     /// The functions of that program. The default is `read` and `write`. For a SQL client, it limits the default functions to these.
     const CALLS: Key<Custom> = key("calls", Custom(|| some(words(&FUNCTIONS.map(|(name, _)| name)))));
 
-    /// Environment variables for that program, and for each command under `run`.
+    /// The functions for which that program gets [the id of each call](store-clients.md#clients-that-retry). Clients then retry them.
+    const REQUEST_IDS: Key<Custom> = key("request-ids", Custom(|| some(words(&FUNCTIONS.map(|(name, _)| name)))));
+
+    /// Environment variables for that program, for the load, and for each command under `run`.
     const ENVIRONMENT: Key<Custom> = key("environment", Custom(|| map(text())));
 
     /// Headers for every HTTP request in the file.
@@ -170,18 +173,11 @@ pub(crate) fn read(
         }
         (_, None) => {}
     }
+    let request_ids = request_ids(&mut fields, !program.is_empty(), out);
     fields.finish(out);
     warn_of_idle_rows(&shared, &program, &calls, out);
-    let has = |op: &str| calls.iter().any(|call| call.op == op);
-    let reads =
-        ["read", "members", "dequeue", "poll", "txn", "balances", "acquire", "echo", "generate", "watch"];
-    if !reads.into_iter().any(has) && has_connection_line == sql.is_some() {
-        let message = "the client reads nothing, so that no run could show anything";
-        let help = match sql {
-            Some(_) => "add `read` to `calls`. `txn` needs `read` and `append`",
-            None => "add `read: { get: \"/kv/{key}\" }`",
-        };
-        out.push(Diagnostic::new(entry.key_place.clone(), message).help(help));
+    if has_connection_line == sql.is_some() {
+        refuse_without_reads(entry, &calls, has_connection_line, out);
     }
     let refusals = shared.into_iter().filter(|row| row.name == "failed").collect();
     let shared =
@@ -191,9 +187,43 @@ pub(crate) fn read(
         .flat_map(|call| &mut call.steps)
         .for_each(|step| shared.complete(&mut step.request, port.unwrap_or(0)));
     (
-        port.map(|port| ClientDescription { port, program, calls, environment, follow, tls, limits, sql }),
+        port.map(|port| ClientDescription {
+            port,
+            program,
+            calls,
+            request_ids,
+            environment,
+            follow,
+            tls,
+            limits,
+            sql,
+        }),
         shared,
     )
+}
+
+fn refuse_without_reads(client: &MapEntry, calls: &[CallTemplate], is_sql: bool, out: &mut Diagnostics) {
+    let reads =
+        ["read", "members", "dequeue", "poll", "txn", "balances", "acquire", "echo", "generate", "watch"];
+    if calls.iter().all(|call| !reads.contains(&call.op.as_str())) {
+        let message = "the client reads nothing, so that no run could show anything";
+        let help = match is_sql {
+            true => "add `read` to `calls`. `txn` needs `read` and `append`",
+            false => "add `read: { get: \"/kv/{key}\" }`",
+        };
+        out.push(Diagnostic::new(client.key_place.clone(), message).help(help));
+    }
+}
+
+fn request_ids(client: &mut Fields<'_>, has_program: bool, out: &mut Diagnostics) -> Vec<String> {
+    let Some(entry) = REQUEST_IDS.take(client) else { return Vec::new() };
+    if !has_program {
+        let message = "`request-ids` lists functions of a `program`, and this client has no program";
+        out.push(
+            Diagnostic::new(entry.key_place.clone(), message).help("write `{request-id}` into the requests"),
+        );
+    }
+    function_names(entry, out)
 }
 
 /// The port of `port` or of the connection line.
@@ -230,7 +260,7 @@ fn own_calls(
             let message = format!("`{op}` has a request, and a program speaks for the client");
             out.push(Diagnostic::new(entry.key_place.clone(), message).help("name it under `calls` instead"));
         } else if let Some(steps) =
-            steps(&entry.value, op, &known.and(placeholders.iter().copied()), shared, out)
+            steps(&entry.value, op, &known.and(placeholders.iter().copied()).and(OF_REQUEST_IDS), shared, out)
         {
             let call = CallTemplate { op: op.to_owned(), steps };
             calls.push(match sql {

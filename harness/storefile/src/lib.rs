@@ -8,6 +8,7 @@
 
 #![forbid(unsafe_code)]
 
+mod application;
 mod calls;
 pub mod etcd;
 mod forms;

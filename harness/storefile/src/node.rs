@@ -17,7 +17,7 @@ use super::known::{KnownNames, can_be_a_name};
 use super::roles::RoleKeys;
 use super::shape::{self, command, either, map, object, some, text, texts};
 use super::values::{entries, environment, words};
-use super::{OF_NODES, logs, names, operator, repair, requests, stop, storage};
+use super::{OF_NODES, application, logs, names, operator, repair, requests, stop, storage};
 
 keys! {
     /// The keys about what a node runs. Every role inherits them.
@@ -81,6 +81,15 @@ keys! {
     /// What an operator does if the cluster stays down, as after all nodes were down, or for one node after its restart or
     /// after it was deposed. Several such steps are a list, and each has `after` then.
     const REPAIR: Key<Custom> = key("repair", Custom(|| some(operator::action_shape(repair::repair_keys()))));
+
+    /// A command of your own that runs beside the faults, such as `pgbench`.
+    const LOAD: Key<Custom> = key("load", Custom(application::load_shape));
+
+    /// Requests with their expected answers, by name. Every run checks them.
+    const INVARIANTS: Key<Custom> = key("invariants", Custom(application::invariants_shape));
+
+    /// Requests for which steps can wait with `holds(NODE, NAME)`. They are written like invariants, without `holds`.
+    const CONDITIONS: Key<Custom> = key("conditions", Custom(application::invariants_shape));
 
     /// The files in which a node keeps its log, its vote and its snapshots.
     const STORAGE: Key<Custom> = key("storage", Custom(|| object([storage::storage_keys()])));
@@ -198,6 +207,9 @@ pub(crate) fn read(
     if let Some(entry) = REPAIR.take(fields) {
         repair::read(entry, part, &known, &shared.refusals, out);
     }
+    part.load = LOAD.take(fields).and_then(|entry| application::load(&entry.value, &known, out));
+    part.invariants =
+        application::invariants([INVARIANTS, CONDITIONS].map(|key| key.take(fields)), &known, out);
     part.stop = STOP.take(fields).and_then(|entry| stop::read(entry, part, &known, &shared.refusals, out));
     let port = part.client.port;
     requests_of(part).for_each(|request| shared.complete(request, port));
@@ -221,6 +233,7 @@ pub(crate) fn requests_of(part: &mut Description) -> impl Iterator<Item = &mut R
     });
     probes
         .chain(status)
+        .chain(part.invariants.iter_mut().map(|invariant| &mut invariant.probe.request))
         .chain(part.membership.iter_mut().map(|question| &mut question.request))
         .chain(actions)
         .chain(part.repair_procedure.rank.iter_mut().map(|rank| &mut rank.request))

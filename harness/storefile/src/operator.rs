@@ -10,7 +10,7 @@ use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
-use super::forms::{Choice, Custom, Mode, Pointer, Template, Time};
+use super::forms::{Choice, Custom, Flag, Mode, Pointer, Template, Time};
 use super::key::{Key, KeyDoc, key, keys};
 use super::known::{KnownNames, can_be_a_name};
 use super::requests::{self, request};
@@ -57,6 +57,9 @@ keys! {
 
     /// For an action of your own: the requests that take it back when its fault ends.
     pub(crate) const UNDO: Key<Custom> = key("undo", Custom(steps_shape));
+
+    /// For `restore`: whether it goes to each empty node before that starts. By default, it goes to the leader of the new cluster.
+    const BEFORE_START: Key<Flag> = key("before-start", Flag);
 
     /// For `remove-member`: how the member comes back. With a `join` command the default is `empty`.
     const RETURNS: Key<Choice<bool>> = key("returns", Choice(&[("empty", false), ("with-data", true)]));
@@ -341,6 +344,8 @@ pub(crate) fn action(
     let mut target = "any";
     let mut undo = None;
     let mut returns_with_data = None;
+    let is_before_start =
+        entry.key == stores::action::RESTORE && BEFORE_START.read(&mut fields, out) == Some(true);
     match kind {
         None => {
             target = TARGET.read(&mut fields, out);
@@ -361,6 +366,7 @@ pub(crate) fn action(
         within_ns,
         names_target: false,
         returns_with_data,
+        is_before_start,
     };
     let names_target = names(&action).any(|name| name.starts_with("target") || name == "id");
     action.names_target =

@@ -4,8 +4,8 @@ use stores::described::placeholders;
 
 use super::key::KeyDoc;
 use super::{
-    calls, hunt, logs, names, node, operator, repair, requests, roles, sql, steps, stop, storage, store,
-    upgrade,
+    application, calls, hunt, logs, names, node, operator, repair, requests, roles, sql, steps, stop,
+    storage, store, upgrade,
 };
 
 const HEAD: &str = "# The keys of a store file
@@ -28,7 +28,7 @@ fn first_keys() -> Vec<KeyDoc> {
     keys
 }
 
-const SECTIONS: [(&str, &str, Keys); 28] = [
+const SECTIONS: [(&str, &str, Keys); 30] = [
     ("The first ten keys", "Most stores need no others. The sections below have all keys.", first_keys),
     ("The store", "", store::store_keys),
     ("`hunt`", "See [other clusters](hunts.md#other-clusters).", hunt::hunt_keys),
@@ -63,6 +63,16 @@ const SECTIONS: [(&str, &str, Keys); 28] = [
         "`storage`",
         "Each is a pattern below `{data}`, a list of patterns, or `{ none: REASON }`. See [log, vote and snapshot files](store-storage.md).",
         storage::storage_keys,
+    ),
+    (
+        "`load`",
+        "A command alone is short for `run`. See [your own load](application.md#the-load).",
+        application::load_keys,
+    ),
+    (
+        "An invariant",
+        "It is a request with these keys. See [invariants](application.md#invariants).",
+        application::invariant_keys,
     ),
     (
         "Known actions",

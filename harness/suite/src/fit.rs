@@ -92,7 +92,7 @@ impl Suite {
         stretch(faults, factor, round(needed));
         // In a long mix, the last entries would never have their turn. Such a mix has enough faults to leave the leader to chance.
         let (shortest, longest) = faults.every_ns;
-        if 2 * self.duration_ns / shortest.midpoint(longest) >= faults.mix.len() as u64 {
+        if (2 * self.duration_ns).checked_div(shortest.midpoint(longest)) >= Some(faults.mix.len() as u64) {
             take_turns(faults);
         }
         let workload = &mut self.workload;

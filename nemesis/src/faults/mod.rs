@@ -31,6 +31,7 @@ pub(crate) mod pause;
 pub(crate) mod power_failure;
 mod reconfigure;
 mod remove_member;
+mod restore_backup;
 mod rolling_restart;
 mod stall_thread;
 mod starve;
@@ -44,6 +45,7 @@ mod upgrade;
 pub use crash_at::{POINTS, kinds_of_points, strikes_at_files, strikes_first_start};
 pub use disk_full::NAME as DISK_FULL;
 pub use remove_member::removes_for_good;
+pub use restore_backup::NAME as RESTORE_BACKUP;
 pub use stall_thread::{
     CALLEES as STALL_CALLEES, NAME as STALL_THREAD, PLACES as STALL_PLACES, stall_means, stalled_places,
 };
@@ -61,6 +63,7 @@ static FAULTS: &[FaultKind] = &[
     stop::KIND,
     pause::KIND,
     cascade::KIND,
+    restore_backup::KIND,
     rolling_restart::KIND,
     change_address::KIND,
     crash_at::KIND,

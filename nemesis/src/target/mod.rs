@@ -19,6 +19,7 @@ mod orders;
 mod processes;
 pub mod rejoined;
 pub mod restarts;
+pub mod restored;
 mod stalls;
 pub mod twins;
 
@@ -47,6 +48,7 @@ pub use orders::Ordered;
 use processes::{Down, Paused};
 use rejoined::Rejoined;
 use restarts::{Reconfigured, Rolled};
+use restored::Restored;
 use twins::Twinned;
 
 /// What a fault is done to. The ledger holds it.
@@ -95,6 +97,8 @@ pub enum Target {
     Trapped(ArmedCrashPoint),
     /// Nodes whose threads are stalled.
     Stalled(Stall),
+    /// Nodes that lose their data, and get that of a backup.
+    Restored(Restored),
 }
 
 impl Target {
@@ -121,6 +125,7 @@ impl Target {
             Target::Rejoined(family) => family,
             Target::Trapped(family) => family,
             Target::Stalled(family) => family,
+            Target::Restored(family) => family,
         }
     }
 

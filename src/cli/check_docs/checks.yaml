@@ -362,6 +362,22 @@
       anomaly: |
         You start `raftcheck run partition -- pytest`.
         A test fails during the partition, and pytest exits with 1.
+    - name: load
+      summary: The load of the store file finds no violation, and still works after the faults.
+      about: Any other exit only starts it again, because a load may lose its connection during a fault.
+      needs: "`load` in the store file."
+      see: application.md#the-load
+      anomaly: |
+        pgbench works on the new cluster.
+        After a power failure, it always fails with "invalid page in block 7".
+    - name: invariants
+      summary: Each invariant of the store file gets its expected answer.
+      about: It must also get an answer from the recovered cluster, if it got one before the faults.
+      needs: "`invariants` in the store file."
+      see: application.md#invariants
+      anomaly: |
+        The store file says that the balances add up to 100.
+        After a failover, n2 answers 93.
 
 - title: Checks of a suite's expectations
   about: |

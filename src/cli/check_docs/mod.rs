@@ -104,7 +104,14 @@ mod tests {
         let vocabulary = suite::vocabulary();
         let docs: Vec<_> = groups(&vocabulary).unwrap().into_iter().flat_map(|group| group.checks).collect();
         let mut checks: Vec<&str> = vocabulary.checks.iter().map(|check| check.entry.name).collect();
-        checks.extend([judge::RECOVERS, judge::NODES_STAY_UP, judge::AUDIT, judge::COMMAND]);
+        checks.extend([
+            judge::RECOVERS,
+            judge::NODES_STAY_UP,
+            judge::AUDIT,
+            judge::COMMAND,
+            judge::LOAD,
+            judge::INVARIANTS,
+        ]);
         // The results of `Claim::name`.
         checks.extend(["live", "stalls", "degrades", "behaviour"]);
         checks.sort_unstable();

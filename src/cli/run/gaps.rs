@@ -5,6 +5,7 @@ use std::path::Path;
 
 use judge::{Judged, RuleVerdict, clause};
 use report::gate::GateReport;
+use stores::application::{BACKUPS, RETRIES};
 use stores::facts::Keeps;
 use stores::order::OrderKind;
 use stores::system::StoreFacts;
@@ -43,6 +44,7 @@ pub(super) fn report(
     add_suites(&mut report, &own, &store);
     add_functions(&mut report, args, &own, &store);
     add_other_faults(&mut report, &store);
+    add_application(&mut report, &store, judged);
     if own.iter().all(|loaded| loaded.word != optional::UPGRADE) {
         report.add_gap("an upgrade", judge::NotTested::NoOldVersion.why());
     }
@@ -95,13 +97,26 @@ fn add_other_faults(report: &mut GateReport, store: &StoreFacts) {
             "add `add-member` and `remove-member` under `actions`, and run `raftcheck hunt`",
         );
     }
-    for action in store.actions() {
+    for action in store.harmless_actions() {
         report.add_gap(format!("`{}`", action.name), HUNT);
     }
     report.add_gap(
         "a node that has lost its disk",
         "`raftcheck ask what if a node restarts with an empty disk` tests this",
     );
+}
+
+fn add_application(report: &mut GateReport, store: &StoreFacts, judged: &[Judged]) {
+    let has_retried = judged.iter().any(|run| run.exercised.clients.retries > Some(0));
+    for (part, missing) in store.application_parts() {
+        let keys = Vec::from_iter(missing.iter().map(|key| (*key).to_owned()));
+        match part {
+            _ if !keys.is_empty() => report.add_gap(part, judge::NotTested::MissingKeys { keys }.why()),
+            RETRIES if !has_retried => report.add_gap(part, "no retry was answered"),
+            BACKUPS => report.add_gap(part, "`raftcheck ask can I restore my backup` tests this"),
+            _ => {}
+        }
+    }
 }
 
 /// Replaces the report of the last command in the `--out` folder.

@@ -1,5 +1,5 @@
 //! The suites that the gate adds as far as the store file makes them possible: a power failure, restarts under each further workload,
-//! and the upgrade.
+//! retries, and the upgrade.
 
 use std::collections::BTreeSet;
 
@@ -16,6 +16,9 @@ pub(super) const POWER_FAILURES: &str = "disk";
 pub(in crate::cli) const UPGRADE: &str = "rolling-upgrade";
 /// A restart shows whether each kind of data is in the log and in the snapshots.
 const FOR_WORKLOADS: &str = "restart";
+/// The suite in which answers are lost, and the workloads that it can take. Those that show a repeated update best come first.
+const RETRIES: &str = "retries";
+const RETRIED: [&str; 4] = ["append", "counter", "txn", "register"];
 /// These suites are half as long as the others.
 const DURATION_NS: u64 = 15_000_000_000;
 /// They take three nodes, unless the store file or the command line states a size.
@@ -32,6 +35,18 @@ pub(super) fn suites(args: &Args, named: &[LoadedSuite]) -> Result<Vec<LoadedSui
     );
     let mut called: BTreeSet<&str> = named.iter().flat_map(|loaded| loaded.suite.functions()).collect();
     added.extend(upgrades(args, None, &store_name, &vocabulary)?);
+    let has_id = |function: &&str| {
+        vocabulary
+            .system(&store_name)
+            .is_some_and(|store| store.facts.request_ids.iter().any(|id| id == function))
+    };
+    let retried =
+        RETRIED.into_iter().filter(|_| args.workload.is_none()).filter_map(|kind| read(RETRIES, Some(kind)));
+    added.extend(
+        retried
+            .filter(|loaded| loaded.suite.faults.is_some() && loaded.suite.functions().iter().any(has_id))
+            .take(1),
+    );
     for kind in workloads::registry().iter().filter(|_| args.workload.is_none()) {
         let Some(mut loaded) = read(FOR_WORKLOADS, Some(kind.name)) else { continue };
         let own = loaded.suite.functions();

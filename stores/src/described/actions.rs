@@ -17,7 +17,7 @@ use super::program::NoAnswer;
 use super::sql;
 use super::store_answer::StoreAnswer;
 use super::{Action, CallStep, KnownAction, RequestTemplate, Stop, Transport};
-use crate::action::{ActionCall, Asked};
+use crate::action::{ActionCall, Asked, BACKUP};
 use crate::error::ControlError;
 use crate::ids::NodeId;
 use crate::order::{MemberChange, MemberRole, Order};
@@ -107,7 +107,14 @@ impl Described {
         let action = self.description.of(node.id).actions.iter().find(|action| action.name == call.name);
         let action = action
             .ok_or_else(|| ControlError::Unsupported(format!("{} has no action `{}`", node.id, call.name)))?;
-        self.perform(action, node.id, call.target, node, call.is_undo).await
+        let performed = self.perform(action, node.id, call.target, node, call.is_undo);
+        if action.name != BACKUP || call.is_undo {
+            return performed.await;
+        }
+        let mut has_backup = self.has_backup.lock().await;
+        // A backup that fails half-way may have overwritten the one before it.
+        *has_backup = false;
+        performed.await.inspect(|_| *has_backup = true)
     }
 
     pub(super) async fn repair_at(&self, node: &NodeSpec) -> Result<String, ControlError> {

@@ -20,13 +20,14 @@ use vocabulary::{Op, Outcome, ProcessId, Reply, Value, lease, padding};
 use super::answers::{self, text_of, value_of};
 use super::fill::{Escaping, PlaceholderValues, fill};
 use super::outcome::Meaning;
+use super::request_ids::OpenRequest;
 use super::sql::{Database, statements};
 use super::store_answer::{Body, Caveat, StoreAnswer};
 use super::tls::Tls;
 use super::watch::{Watch, Watches};
 use super::wire::{Session, Wire};
 use super::{CallStep, CallTemplate, Description, RequestTemplate, Transport, steps};
-use crate::client::{Client, Completion, unclear};
+use crate::client::{Client, Completion, RequestNumber, unclear};
 use crate::drivers::http::HttpError;
 use crate::drivers::route::Route;
 use crate::drivers::values;
@@ -43,6 +44,7 @@ pub(super) struct TemplateClient {
     addresses: Vec<(NodeId, IpAddr)>,
     op_timeout: Duration,
     watches: Watches,
+    request: OpenRequest,
     options: TransactionOptions,
     /// The call that reads the isolation level back, if the client speaks SQL.
     level_call: Option<CallTemplate>,
@@ -81,6 +83,7 @@ impl TemplateClient {
         let route = Route::new(members, home, description.client.port);
         let wire = Wire::for_client(op_timeout, tls);
         Self {
+            request: OpenRequest::new(description.functions_with_ids()),
             description,
             settings,
             wire,
@@ -103,7 +106,8 @@ impl TemplateClient {
         self.description.client.calls.iter().chain(&self.level_call).find(|call| call.op == op.name())
     }
 
-    async fn perform(&self, op: &Op) -> Completion {
+    async fn perform(&self, op: &Op, number: Option<RequestNumber>) -> Completion {
+        self.request.begin(op.name(), number);
         let deadline = Instant::now() + self.op_timeout;
         let mut call_route =
             if self.reads_at_home(op) { self.route.detour_from_home() } else { self.route.call_route() };
@@ -152,7 +156,8 @@ impl TemplateClient {
 
     fn placeholders(&self, op: &Op) -> PlaceholderValues {
         let arguments = answers::arguments(op).map(|(name, value)| (name.to_owned(), text_of(&value)));
-        self.settings.clone().into_iter().chain(arguments).collect()
+        let ids = self.request.values().map(|(name, value)| (name.to_owned(), value));
+        ids.chain(self.settings.clone()).chain(arguments).collect()
     }
 
     /// The stream that this call can go on with.
@@ -346,7 +351,11 @@ impl Turn<'_> {
 
 impl Client for TemplateClient {
     fn call<'a>(&'a self, _: ProcessId, op: &'a Op) -> BoxFuture<'a, Completion> {
-        Box::pin(self.perform(op))
+        Box::pin(self.perform(op, None))
+    }
+
+    fn call_as<'a>(&'a self, _: ProcessId, op: &'a Op, number: RequestNumber) -> BoxFuture<'a, Completion> {
+        Box::pin(self.perform(op, Some(number)))
     }
 }
 

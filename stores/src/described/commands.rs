@@ -64,7 +64,10 @@ pub(super) fn on_host(
 pub(super) fn installed(store: &Description, settings: &PlaceholderValues) -> Result<String, Unavailable> {
     // The programs of an image are looked for in it, when a node starts.
     let on_host = || store.parts().filter(|part| part.image.is_none());
-    let programs = on_host().flat_map(Description::commands).chain([&store.client.program]);
+    let programs = on_host()
+        .flat_map(Description::commands)
+        .chain([&store.client.program])
+        .chain(store.front().load.iter().flat_map(|load| [&load.prepare, &load.run]));
     let programs =
         programs.filter_map(|words| resolve(&store.folder, fill_all(words, settings)).into_iter().next());
     let wrapper = on_host().any(|part| part.ordinary_user).then(|| AS_ORDINARY_USER[0].to_owned());

@@ -5,7 +5,8 @@ use std::time::Duration;
 use vocabulary::event::{EventKind, EventKinds};
 
 use super::{Description, KnownAction, StatusField, Transport};
-use crate::action::{ActionFacts, Rejoin};
+use crate::action::{ActionFacts, BACKUP, RESTORE, Rejoin, RestoreFacts};
+use crate::application::InvariantFacts;
 use crate::facts::{Addressing, LeaderQuestion, Speaker, StoreFacts, ToldEvents};
 use crate::intern::Lists;
 use crate::order::OrderKind;
@@ -35,6 +36,23 @@ impl Description {
             !self.join_start.is_empty() || self.services.iter().any(|service| !service.join_start.is_empty());
         let is_empty = remove.returns_with_data.map_or(has_join, |with_data| !with_data);
         (has_learners || self.can(KnownAction::Add)).then_some(Rejoin { is_empty, has_learners })
+    }
+
+    fn restore(&self) -> Option<RestoreFacts> {
+        let named = |name| self.actions.iter().find(|action| action.name == name);
+        let restore = named(BACKUP).and(named(RESTORE))?;
+        Some(if restore.is_before_start { RestoreFacts::BeforeStart } else { RestoreFacts::AfterStart })
+    }
+
+    /// Roles inherit theirs, so each name is listed once.
+    fn conditions(&self) -> Vec<InvariantFacts> {
+        let mut all: Vec<InvariantFacts> = Vec::new();
+        for invariant in self.parts().flat_map(|part| &part.invariants) {
+            if all.iter().all(|known| known.name != invariant.name) {
+                all.push(invariant.facts());
+            }
+        }
+        all
     }
 
     fn addressing(&self) -> Addressing {
@@ -201,6 +219,10 @@ impl Description {
             sizes: self.sizes.clone(),
             hunt: self.hunt.clone(),
             limits: self.client.limits,
+            request_ids: self.functions_with_ids(),
+            load: self.front().load.as_ref().map(super::Load::facts),
+            conditions: self.conditions(),
+            restore: self.data().restore(),
             reported_checks: vec!["assertions"],
             starts_by_rules_only: true,
             addressing: self.addressing(),

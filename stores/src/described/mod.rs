@@ -29,6 +29,7 @@
 
 mod actions;
 mod answers;
+mod application;
 mod calls;
 mod commands;
 mod deployment;
@@ -49,6 +50,7 @@ pub mod outcome;
 mod probe;
 mod program;
 mod replica;
+mod request_ids;
 mod resp;
 pub mod services;
 mod shell;
@@ -73,6 +75,7 @@ use crate::logs::LogRules;
 use crate::storage::Storage;
 use crate::version::Upgrade;
 pub use answers::answers_with_a_value;
+pub use application::{Invariant, Load};
 pub use deployment::{Image, NodeRole, Restart, Service, Stop, UnpackedImage};
 pub use fill::{Placeholder, placeholders};
 pub(crate) use kind::build;
@@ -84,6 +87,7 @@ pub use operator::{
 };
 use outcome::Meanings;
 pub use replica::{DIGEST, LOCAL_READ};
+pub use request_ids::OF_REQUEST_IDS;
 pub use shell::{is_plain_path, is_script};
 pub use tls::TLS_FILES;
 
@@ -187,6 +191,11 @@ pub struct Description {
     pub status: Vec<StatusQuestion>,
     pub membership: Option<MembershipQuestion>,
     pub actions: Vec<Action>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub load: Option<Load>,
+    /// The invariants, and the conditions for steps.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub invariants: Vec<Invariant>,
     /// What an operator does if the cluster stays down, as after all of its nodes were down.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repair: Option<Action>,
@@ -381,6 +390,9 @@ pub struct ClientDescription {
     pub program: Vec<String>,
     /// The functions of the store, with the requests of each.
     pub calls: Vec<CallTemplate>,
+    /// The functions for which the program is given the id of each call.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub request_ids: Vec<String>,
     /// Variables for the program, and for the commands of probes and actions.
     pub environment: Vec<(String, String)>,
     /// The statuses and error words of the redirects that are followed.

@@ -5,7 +5,7 @@
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
-use std::sync::atomic::AtomicU64;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, OnceLock};
 use std::time::{Duration, Instant};
 
@@ -22,6 +22,7 @@ use super::sql::Database;
 use super::tls::{self, Tls};
 use super::{Description, MemberList, MemberScope, launch};
 use crate::action::ActionCall;
+use crate::application::{InvariantAnswer, LoadCommand, LoadProcess, LoadSetting};
 use crate::client::Client;
 use crate::edit::FileEdit;
 use crate::environment;
@@ -57,6 +58,8 @@ pub struct Described {
     transaction_options: OnceLock<TransactionOptions>,
     /// How many nodes were started.
     pub(super) starts: AtomicU64,
+    /// Whether the last backup was completed. It is locked while a backup is under way.
+    pub(super) has_backup: tokio::sync::Mutex<bool>,
 }
 
 impl Described {
@@ -96,6 +99,7 @@ impl Described {
             database,
             transaction_options: OnceLock::new(),
             starts: AtomicU64::new(0),
+            has_backup: false.into(),
         })
     }
 
@@ -274,6 +278,7 @@ impl Described {
         let home = serving.iter().map(|(node, _)| *node).min_by_key(|node| *node != home).unwrap_or(home);
         ProgramClient::new(self.client_launch(), (port, &self.settings), &serving, home, op_timeout)
             .with_certificates(&self.client_certificates())
+            .with_request_ids(self.description.client.request_ids.clone())
     }
 
     fn client_certificates(&self) -> PlaceholderValues {
@@ -487,6 +492,32 @@ impl System for Described {
         call: &'a ActionCall,
     ) -> BoxFuture<'a, Result<String, ControlError>> {
         Box::pin(self.act_at(node, call))
+    }
+
+    fn has_backup(&self) -> BoxFuture<'_, bool> {
+        Box::pin(async { *self.has_backup.lock().await })
+    }
+
+    fn start_load(
+        &self,
+        node: &NodeSpec,
+        command: LoadCommand,
+        setting: &LoadSetting,
+    ) -> io::Result<LoadProcess> {
+        self.spawn_load(node, command, setting)
+    }
+
+    fn ask_invariant<'a>(
+        &'a self,
+        node: &'a NodeSpec,
+        name: &'a str,
+        timeout: Duration,
+    ) -> BoxFuture<'a, Option<InvariantAnswer>> {
+        Box::pin(self.answer_to(node, name, timeout))
+    }
+
+    fn observe_conditions(&self) {
+        self.watcher.asks_conditions.store(true, Ordering::Relaxed);
     }
 
     fn rejects_ready<'a>(&'a self, node: &'a NodeSpec) -> BoxFuture<'a, bool> {

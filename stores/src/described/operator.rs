@@ -133,6 +133,9 @@ pub struct Action {
     /// For `remove-member`: whether the member keeps its data when it is added again. With `None`, it does so
     /// unless the node has a `join` command.
     pub returns_with_data: Option<bool>,
+    /// For `restore`: whether it goes to each empty node before that starts.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_before_start: bool,
 }
 
 impl Action {
@@ -148,6 +151,7 @@ impl Action {
             within_ns,
             names_target: false,
             returns_with_data: None,
+            is_before_start: false,
         }
     }
 }

@@ -11,6 +11,7 @@ mod status;
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, MutexGuard};
@@ -19,7 +20,7 @@ use super::commands::resolve;
 use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
 use super::members::Roster;
 use super::sql::Database;
-use super::store_answer::StoreAnswer;
+use super::store_answer::{Body, StoreAnswer};
 use super::tls::Tls;
 use super::wire::Wire;
 use super::{Description, Probe, RequestTemplate, Transport};
@@ -99,6 +100,8 @@ pub(super) struct Watcher {
     unprepared: Mutex<Option<Obstacle>>,
     roster: Mutex<Roster>,
     hosts: Mutex<Option<Arc<dyn NodeHosts>>>,
+    /// Whether each view has the answers to the conditions and invariants.
+    pub(super) asks_conditions: AtomicBool,
 }
 
 /// A command, and the node that it is about.
@@ -124,6 +127,7 @@ impl Watcher {
             unprepared: Mutex::default(),
             roster,
             hosts: Mutex::default(),
+            asks_conditions: AtomicBool::new(false),
         }
     }
 
@@ -250,6 +254,24 @@ impl Watcher {
         ran.unwrap_or_else(|error| Err(ProbeError::Failed(error.to_string())))
     }
 
+    /// Like [`Self::ask_now`], but an answer whose text may be cut off or encoded is none.
+    pub(super) async fn whole_answer(
+        &self,
+        subject: &Subject<'_>,
+        request: &RequestTemplate,
+        deadline: Instant,
+    ) -> ProbeResult {
+        let answer = self.ask_now(subject, request, deadline).await?;
+        match &answer.body {
+            Body::Whole => Ok(answer),
+            Body::UntilClose if self.wire.still_serves(subject.address, request, deadline).await => {
+                Ok(answer)
+            }
+            Body::UntilClose => Err(ProbeError::Failed("the answer may be cut off".to_owned())),
+            Body::Encoded(coding) => Err(ProbeError::Failed(format!("the answer is in the coding {coding}"))),
+        }
+    }
+
     async fn send(&self, subject: &Subject<'_>, request: &RequestTemplate, deadline: Instant) -> ProbeResult {
         self.wire.ask(subject.address, request, &subject.names, deadline).await.map_err(|error| match error {
             HttpError::NotSent(why) => ProbeError::NotSent(why),
@@ -297,7 +319,7 @@ impl Watcher {
 }
 
 /// The part of an answer that a probe looks at; `None` if the answer has no such part.
-fn looked_at(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> Option<String> {
+pub(super) fn looked_at(probe: &Probe, answer: &StoreAnswer, names: &PlaceholderValues) -> Option<String> {
     if probe.value.is_empty() {
         return Some(answer.text.clone());
     }

@@ -19,7 +19,8 @@ use vocabulary::{Op, Outcome, ProcessId, Reply, lease};
 
 use super::answers::{self, text_of, value_of};
 use super::fill::PlaceholderValues;
-use crate::client::{Client, Completion, unclear};
+use super::request_ids::OpenRequest;
+use crate::client::{Client, Completion, RequestNumber, unclear};
 use crate::drivers::values::node_named;
 use crate::environment;
 use crate::ids::{BoxFuture, NodeId};
@@ -56,6 +57,7 @@ pub(super) struct ProgramClient {
     home: NodeId,
     op_timeout: Duration,
     running: Mutex<Option<Running>>,
+    request: OpenRequest,
 }
 
 struct Running {
@@ -199,7 +201,19 @@ impl ProgramClient {
             "timeout_ms": op_timeout.as_millis() as u64,
             "settings": settings,
         });
-        Self { launch, greeting, home, op_timeout, running: Mutex::default() }
+        Self {
+            launch,
+            greeting,
+            home,
+            op_timeout,
+            running: Mutex::default(),
+            request: OpenRequest::default(),
+        }
+    }
+
+    /// Passes the program an id with each call of these functions.
+    pub(super) fn with_request_ids(self, functions: Vec<String>) -> Self {
+        Self { request: OpenRequest::new(functions), ..self }
     }
 
     /// Passes these files to the program, if there are any.
@@ -228,8 +242,12 @@ impl ProgramClient {
         })
     }
 
-    async fn perform(&self, op: &Op) -> Completion {
-        let line = answers::arguments(op).chain([("op", op.name().into())]).collect();
+    async fn perform(&self, op: &Op, number: Option<RequestNumber>) -> Completion {
+        self.request.begin(op.name(), number);
+        let ids = self.request.values().filter(|_| self.request.has_id());
+        let ids =
+            ids.map(|(name, value)| (name, value.parse::<u64>().map_or_else(|_| value.into(), Json::from)));
+        let line = answers::arguments(op).chain(ids).chain([("op", op.name().into())]).collect();
         let (outcome, node) = match self.ask(&line).await {
             Ok(answer) => (meant(&answer, op), answer.get("node").and_then(node_named)),
             Err(NoAnswer::NotAsked(why)) => (Outcome::Failed(why), None),
@@ -249,7 +267,11 @@ pub(super) enum NoAnswer {
 
 impl Client for ProgramClient {
     fn call<'a>(&'a self, _: ProcessId, op: &'a Op) -> BoxFuture<'a, Completion> {
-        Box::pin(self.perform(op))
+        Box::pin(self.perform(op, None))
+    }
+
+    fn call_as<'a>(&'a self, _: ProcessId, op: &'a Op, number: RequestNumber) -> BoxFuture<'a, Completion> {
+        Box::pin(self.perform(op, Some(number)))
     }
 }
 

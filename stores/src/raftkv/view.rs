@@ -94,6 +94,7 @@ pub(super) fn view(Status { log: entries, fields: status }: &Status) -> View {
         held: status
             .get("held")
             .and_then(|held| serde_json::from_value::<Vec<HeldThread>>(held.clone()).ok()),
+        conditions: Default::default(),
         messages: status.get("messages").and_then(super::messages::state),
         boot: number("boot"),
     }

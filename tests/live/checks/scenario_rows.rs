@@ -214,6 +214,17 @@ fn operations() -> Vec<Vec<Twins>> {
         bug(&["new-address/follower"], "failover", "resolves-once", NeedsOperator),
         bug(&mixed_versions, "failover", "new-entries", Unsafe),
         bug(&["rolling-upgrade/crash"], "failover", "migrates-in-place", NeedsOperator),
+        bug(
+            &[
+                "restore-own-backup/under-load",
+                "restore-own-backup/follower-down",
+                "restore-own-backup/appends",
+                "restore-own-backup/transactions",
+            ],
+            "failover",
+            "old-backup",
+            Unsafe,
+        ),
         bug(&["big-value/leader"], "failover", "truncates", Unsafe),
     ]
 }

@@ -4,6 +4,7 @@
 //! Invariant: a variant of [`ExitExcuse`] or [`Excuse`] without a pair does not compile, and the record of the correct store must show
 //! that variant. A [`rundir::Limitation`] needs no pair, because it never turns a violation into a plain pass.
 
+mod application;
 mod exits;
 mod members;
 mod promises;
@@ -110,6 +111,21 @@ fn pair_of_absence() -> Vec<Case> {
         })
     };
     pairs.into_iter().flat_map(cases).collect()
+}
+
+/// These are short, so they run with the other live tests.
+#[cases]
+fn pair_of_application() -> Vec<Case> {
+    let pairs = [
+        ("load-that-loses-its-connection", application::load_under_kills()),
+        ("load-with-calls", application::load_with_calls()),
+        ("invariant-without-answer", application::invariant_without_answer()),
+        ("invariant-after-recovery", application::invariant_after_recovery()),
+        ("equal-invariant", application::equal_invariant()),
+        ("retries", application::retries()),
+        ("writes-after-backup", application::restore()),
+    ];
+    pairs.into_iter().flat_map(|(name, pair)| pair.cases(name, |_| true)).collect()
 }
 
 #[cases]

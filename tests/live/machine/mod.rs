@@ -71,6 +71,7 @@ const NOT_FOR_STORE_FILES: &[&str] = &[
     "remove-member",
     "add-member",
     "change-members",
+    "restore-backup",
     "action",
 ];
 

@@ -15,14 +15,20 @@ fn etcd_takes_all_actions_and_watches_over_tls() {
     }
     let (_, file) = raftcheck::suite::shipped::files("etcd-gateway").next().unwrap();
     let certificates = "environment:\n  ETCD_CERT_FILE: '{cert}'\n  ETCD_KEY_FILE: '{cert-key}'\n  ETCD_TRUSTED_CA_FILE: '{ca}'\n  ETCD_CLIENT_CERT_AUTH: true\n";
+    let of_etcdctl =
+        "  environment: { ETCDCTL_CERT: '{cert}', ETCDCTL_KEY: '{cert-key}', ETCDCTL_CACERT: '{ca}' }\n";
     let secure = file
         .replace("http://{address}:2379", "https://{address}:2379")
         .replace("environment:\n", certificates)
-        .replace("  port: 2379\n", "  port: 2379\n  tls: true\n  limits: { op-timeout: 30s }\n");
+        .replace(
+            "  port: 2379\n",
+            &format!("  port: 2379\n  tls: true\n  limits: {{ op-timeout: 30s }}\n{of_etcdctl}"),
+        );
     tried(&secure)
         .prints("and the target leads")
         .prints("is a voter")
         .prints("compact of n")
+        .prints("from the backup")
         .prints(", watch, write\n");
 }
 

@@ -26,7 +26,7 @@ impl Offer {
         let nodes = suite.system.nodes;
         let random = ChaCha12Rng::seed_from_u64(0);
         let mut draft = Draft::new(subject, suite, &SearchOptions::TUNED.episode, &subject.without, random);
-        let actions: Vec<String> = draft.facts.actions().map(|action| action.name.clone()).collect();
+        let actions: Vec<String> = draft.facts.harmless_actions().map(|action| action.name.clone()).collect();
         let mut faults: Vec<String> = fault_patterns::injected_faults().map(str::to_owned).collect();
         faults.extend(
             actions.into_iter().filter(|name| !fault_patterns::injected_faults().any(|own| own == name)),
@@ -84,7 +84,7 @@ impl Draft<'_> {
     }
 
     fn steps_of_fault(&self, name: &str) -> String {
-        let action = self.facts.actions().find(|action| action.name == name);
+        let action = self.facts.harmless_actions().find(|action| action.name == name);
         match action.filter(|_| fault_patterns::injected_faults().all(|own| own != name)) {
             Some(action) => format!("{}; $after-fault", action_step(action, "$node")),
             None => format!("$inject-{name}"),

@@ -41,6 +41,21 @@ impl Draft<'_> {
         Some(self.once(steps, options))
     }
 
+    /// Draws the steps anew for each turn.
+    pub(crate) fn of_turns(&mut self, text: &str, turns: usize, options: &TopicOptions) -> Option<FaultPlan> {
+        let steps = (0..turns).map(|_| self.expand(text)).collect::<Option<Vec<_>>>()?;
+        Some(self.once(suite::without_idle_heals(steps.concat()), options))
+    }
+
+    pub(crate) fn of_backup(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
+        let plan = self.of_turns("$backup-and-restore", 1, options)?;
+        // Later writes would hide the loss of a register.
+        if self.suite.workload.kind == "register" {
+            self.suite.workload.settings.0.insert("write-once".to_owned(), Param::Number(0.5));
+        }
+        Some(plan)
+    }
+
     /// Draws each term anew, so that one episode ends its terms at different moments.
     pub(crate) fn of_short_terms(&mut self, term: &str, options: &TopicOptions) -> Option<FaultPlan> {
         let mut own = Vec::new();

@@ -2,6 +2,7 @@
 
 use checker::verdict::counted;
 use judge::{AuditCoverage, Covered, Exercised, NotTested};
+use stores::application::{OWN_INVARIANTS, OWN_LOAD, RETRIES};
 use suite::{FaultPlan, FaultUse, Suite};
 
 use super::{
@@ -62,6 +63,15 @@ impl Scope {
     fn add_episode(&mut self, suite: &Suite, exercised: &Exercised) {
         for kind in suite.workload.kinds().filter(|kind| has_verdict(kind, suite, exercised)) {
             self.count(Topic::Workloads, kind, 1);
+        }
+        for (part, is_tested) in [
+            (OWN_LOAD, exercised.checks.contains_key(judge::LOAD)),
+            (OWN_INVARIANTS, exercised.checks.contains_key(judge::INVARIANTS)),
+            (RETRIES, exercised.clients.retries > Some(0)),
+        ] {
+            if is_tested {
+                self.count(Topic::Workloads, part, 1);
+            }
         }
         self.count(Topic::Clusters, &counted(suite.system.nodes.into(), "nodes"), 1);
         self.add_faults(suite, exercised);

@@ -3,8 +3,10 @@
 use checker::verdict::counted;
 use events::moment::Moment;
 use judge::{NotTested, Resource};
+use nemesis::faults::RESTORE_BACKUP;
 use nemesis::traits::{ACTION, FaultClass};
 use rundir::CRASH_AT;
+use stores::application::BACKUPS;
 use stores::facts::{Addressing, Keeps};
 use suite::Problems;
 use yaml::diagnostics::StoreLack;
@@ -52,6 +54,7 @@ impl Scope {
         let mut scope = Self::default();
         if subject.faults == FaultSource::Patterns {
             scope.list_faults(subject);
+            scope.list_application(subject);
             scope.list_undrawn_faults(subject);
             scope.list_actions(subject, offer);
             scope.list_situations(subject, offer);
@@ -71,6 +74,17 @@ impl Scope {
         scope
     }
 
+    fn list_application(&mut self, subject: &Subject) {
+        for (part, missing) in subject.suite().system.facts().application_parts() {
+            let (topic, name) =
+                if part == BACKUPS { (Topic::Faults, RESTORE_BACKUP) } else { (Topic::Workloads, part) };
+            self.count(topic, name, 0);
+            if !missing.is_empty() {
+                self.leave_out(topic, name, add_keys(missing));
+            }
+        }
+    }
+
     fn list_faults(&mut self, subject: &Subject) {
         let mut system = subject.suite().system.clone();
         system.nodes = subject.sizes[0];
@@ -80,7 +94,7 @@ impl Scope {
             match subject.store.read_steps(&format!("{}: {{ {settings} }}", kind.name), &system) {
                 // Episodes of a store without a file remove members with `change-members`.
                 Ok(_) if kind.name == "remove-member" && !subject.store.has_file() => {}
-                _ if kind.name == ACTION => {}
+                _ if [ACTION, RESTORE_BACKUP].contains(&kind.name) => {}
                 Ok(_) => self.count(Topic::Faults, kind.name, 0),
                 Err(problems) => self.list_refused_fault(kind.name, &problems),
             }
@@ -153,7 +167,7 @@ impl Scope {
 
     fn list_actions(&mut self, subject: &Subject, offer: &Offer) {
         let facts = subject.suite().system.facts();
-        facts.actions().for_each(|action| self.count(Topic::Faults, &action.name, 0));
+        facts.harmless_actions().for_each(|action| self.count(Topic::Faults, &action.name, 0));
         if offer.faults.iter().any(|fault| fault == READ_ERROR) {
             self.count(Topic::Faults, READ_ERROR, 0);
         }

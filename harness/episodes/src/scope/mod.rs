@@ -247,7 +247,7 @@ mod tests {
             let faults = nemesis::faults::registry().iter().map(|kind| kind.name);
             let names = faults
                 .filter(|name| !["action", "data-damage"].contains(name))
-                .chain(facts.actions().map(|action| &*action.name))
+                .chain(facts.harmless_actions().map(|action| &*action.name))
                 .chain(workloads::registry().iter().map(|kind| kind.name));
             for name in names {
                 assert!(remedies(&scope).contains_key(name), "{name}: {scope:#?}");

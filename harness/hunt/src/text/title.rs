@@ -111,6 +111,13 @@ impl Finding {
             (localized!(language, zh, en).to_owned(), self.circumstances(cause, language))
         };
         let (what, when) = match (cause.quote(), anomalies.max()) {
+            (Some(quote), _) if [judge::LOAD, judge::INVARIANTS].contains(&check) => {
+                let what = localized!(language, "应用出错", "The application failed");
+                (
+                    format!("{what}: {}", shorten(quote, 2 * QUOTE_COLUMNS)),
+                    self.circumstances(cause, language),
+                )
+            }
             (Some(quote), _) => {
                 let what = match check {
                     _ if has_crashed => localized!(language, "节点崩溃，消息为", "A node crashed with"),

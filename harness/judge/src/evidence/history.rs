@@ -13,6 +13,7 @@ use rundir::layout::RunDir;
 use util::files::named;
 
 use super::RecordedRun;
+use crate::restores::Rewriter;
 
 /// Lines between two checks of the budget.
 const LINES_PER_BUDGET_CHECK: usize = 4096;
@@ -33,7 +34,7 @@ pub(super) fn read(dir: &RunDir, recorded: &mut RecordedRun, budget: &Budget<'_>
         }
     };
     let mut recorder = Recorder::default();
-    match read_lines(file, &mut recorder, budget) {
+    match read_lines(file, Rewriter::new(recorded.restores.clone()), &mut recorder, budget) {
         Ok(End::Whole(Ending::Complete)) => {}
         Ok(End::Whole(Ending::Truncated(line))) => recorded
             .reading_remarks
@@ -50,7 +51,12 @@ enum End {
     Spent(Cause),
 }
 
-fn read_lines(mut text: impl BufRead, recorder: &mut Recorder, budget: &Budget<'_>) -> Result<End, String> {
+fn read_lines(
+    mut text: impl BufRead,
+    mut rewriter: Rewriter,
+    recorder: &mut Recorder,
+    budget: &Budget<'_>,
+) -> Result<End, String> {
     let mut reader = JsonlReader::default();
     let mut line = Vec::new();
     for number in 1.. {
@@ -63,7 +69,8 @@ fn read_lines(mut text: impl BufRead, recorder: &mut Recorder, budget: &Budget<'
         if text.read_until(b'\n', &mut line).map_err(|error| error.to_string())? == 0 {
             break;
         }
-        if let Some(event) = reader.line(number, &line).map_err(|error| error.to_string())? {
+        if let Some(mut event) = reader.line(number, &line).map_err(|error| error.to_string())? {
+            rewriter.rewrite(&mut event);
             take(recorder, event).map_err(|malformed| format!("line {number}: {}", malformed.problem))?;
         }
     }

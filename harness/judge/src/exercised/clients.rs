@@ -37,6 +37,9 @@ pub struct ClientAnswers {
     /// The size of the largest padded value that the store did not acknowledge, while it did acknowledge ordinary writes.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub refused_bytes_max: Option<u64>,
+    /// The calls that were sent again after an unknown outcome, and then answered. `None` unless the calls have ids.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub retries: Option<u64>,
 }
 
 impl ClientAnswers {
@@ -72,6 +75,7 @@ impl ClientAnswers {
         Self {
             reads_across_crashes: reads_across_crashes(recorded),
             refused_bytes_max: refused_bytes_max(&recorded.history),
+            retries: recorded.record.as_ref().and_then(|record| Some(record.retries?.answered)),
             nodes: nodes.into_iter().map(str::to_owned).collect(),
             keys: keys.len() as u64,
             successes: successes.into_iter().map(|(name, count)| (name.to_owned(), count)).collect(),

@@ -10,6 +10,7 @@ use checker::history::visible;
 use checker::verdict::{Actor, Evidence, Verdict, counted};
 use nemesis::traits::{self, FaultClass};
 use rundir::FaultSpan;
+use rundir::application::LOAD_FOLDER;
 use rundir::layout::RunDir;
 use serde::Deserialize;
 use serde_json::Value as Json;
@@ -17,7 +18,8 @@ use stores::described::ASSERTIONS_FILES;
 
 use super::{SHOWN_MAX, holds};
 use crate::evidence::lines;
-use crate::violated;
+use crate::restores::Restores;
+use crate::{LOAD, violated};
 
 /// The most characters of the details of an assertion.
 const DETAILS_MAX: usize = 300;
@@ -116,7 +118,11 @@ impl Assertions {
 
     pub(crate) fn read(dir: &RunDir) -> Self {
         let mut all = Self { failing_disks: failing_disks(dir), ..Self::default() };
-        for (node, directory) in dir.node_dirs().unwrap_or_default() {
+        // The load cannot know which of its writes a restore has taken back.
+        let of_load = Restores::read(dir, &dir.fault_spans())
+            .is_empty()
+            .then(|| (LOAD.to_owned(), dir.file(LOAD_FOLDER)));
+        for (node, directory) in dir.node_dirs().unwrap_or_default().into_iter().chain(of_load) {
             let files = fs::read_dir(directory).into_iter().flatten().flatten();
             let mut files: Vec<_> = files
                 .filter(|file| file.file_name().to_string_lossy().starts_with(ASSERTIONS_FILES))
@@ -181,8 +187,15 @@ impl Assertions {
                 "fails its assertion \"{message}\"{place}{}",
                 &details[..details.floor_char_boundary(DETAILS_MAX)]
             );
-            self.failed
-                .push((message, Evidence::period(0, None, Actor::node(node), visible(&what).to_string())));
+            self.failed.push((
+                message,
+                Evidence::period(
+                    0,
+                    None,
+                    if node == LOAD { Actor::other("the load") } else { Actor::node(node) },
+                    visible(&what).to_string(),
+                ),
+            ));
         }
     }
 

@@ -8,12 +8,14 @@ use std::path::Path;
 
 use events::checks::is_forbidden;
 use events::reported::Reported;
-use rundir::ExitRecord;
 use rundir::crash_message::{self, Alarm};
 use rundir::layout::RunDir;
 use rundir::log_tail::{self, CRASH_MESSAGE_BYTES};
+use rundir::{ExitRecord, RunRecord};
+use stores::system::StoreFacts;
 
 pub use self::normalise::normalise;
+use crate::restores::Restores;
 
 /// The message of one failure.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -76,6 +78,15 @@ impl StoreMessage {
             }
         }
         all
+    }
+
+    /// One message for each failure that violates `load` or `invariants`.
+    pub fn of_application(check: &str, facts: &StoreFacts, dir: &RunDir, record: &RunRecord) -> Vec<Self> {
+        let failures =
+            crate::application::failures(check, facts, record, &Restores::read(dir, &dir.fault_spans()));
+        Vec::from_iter(
+            failures.iter().map(|failure| Self::new(dir.path(), &failure.summary, &failure.message, None)),
+        )
     }
 
     pub fn of_assertions(dir: &RunDir) -> Vec<Self> {

@@ -9,10 +9,12 @@ mod steps;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 use calls::Calls;
 use checker::history::{Event, EventBody, Outcome};
+use cluster::cluster::Cluster;
 use cluster::control::{ClusterControl, ProcessState};
 use director::{DirectorEvent, RunEnd};
 use rundir::guests::{CommandRecord, GuestRecord};
@@ -27,8 +29,10 @@ use stores::system::{NodeId, View};
 use tokio::net::UnixListener;
 use tokio::sync::mpsc::UnboundedSender;
 
-use crate::error::{Result, failed};
+use crate::application::LoadFolder;
+use crate::error::{RecordingError, Result, failed};
 use crate::event_loop::{EventLoop, Incoming};
+use crate::node_variables::node_variables;
 
 /// A node that has not reported its role for this long has none. A busy host misses single answers.
 const ROLE_LASTS: Duration = Duration::from_secs(2);
@@ -57,7 +61,9 @@ pub(super) struct GuestArgs {
 }
 
 pub(super) struct Guests {
-    socket: PathBuf,
+    /// `None` if the only guest is the load of the store file.
+    socket: Option<PathBuf>,
+    load_folder: Option<Arc<LoadFolder>>,
     /// `None` once the socket is being served.
     listener: Option<UnixListener>,
     port: Option<u16>,
@@ -73,24 +79,32 @@ impl From<GuestEvent> for Incoming {
 }
 
 impl Guests {
-    /// `None` for a run without a socket. Guests of a session wait until its first step has ended.
+    /// `None` for a run without a socket or a load. Guests of a session wait until its first step has ended.
     pub(super) fn admit(
         args: &GuestArgs,
         plan: &Plan,
         dir: &RunDir,
-        cluster: &cluster::cluster::Cluster,
+        cluster: &Cluster,
         events: &UnboundedSender<Incoming>,
     ) -> Result<Option<Self>> {
-        let Some(socket) = args.socket.clone() else { return Ok(None) };
-        let listener =
-            socket::bind(&socket).map_err(|error| failed(format!("{}: {error}", socket.display())))?;
-        // The bundled stores serve their clients at their lowest port.
-        let lowest = || cluster.listens(NodeId(1)).iter().map(std::net::SocketAddr::port).min();
+        let has_load = cluster.system().facts().load.is_some() && plan.takes_application();
+        if args.socket.is_none() && !has_load {
+            return Ok(None);
+        }
+        let bind = |socket: &PathBuf| {
+            socket::bind(socket).map_err(|error| failed(format!("{}: {error}", socket.display())))
+        };
+        let listener = args.socket.as_ref().map(bind).transpose()?;
+        let of_load = has_load.then(|| LoadFolder::create(dir.path())).transpose();
+        let (load_folder, of_load) =
+            of_load.map_err(|error| failed(format!("no socket for the load: {error}")))?.unzip();
+        of_load.map(|listener| tokio::spawn(socket::serve(listener, events.clone())));
         let command = args.command.clone().map(|text| CommandRecord { text, ended: None });
         let mut guests = Self {
-            socket,
-            listener: Some(listener),
-            port: cluster.system().facts().stated_port.or_else(lowest),
+            socket: args.socket.clone(),
+            load_folder,
+            listener,
+            port: client_port(cluster),
             calls: Calls::default(),
             record: GuestRecord { is_live: args.live, command, ..GuestRecord::default() },
             steps: args.live.then(|| LiveSteps::new(args, plan, dir)).transpose()?,
@@ -114,6 +128,7 @@ impl Guests {
     pub(super) fn record(&self) -> GuestRecord {
         GuestRecord {
             own_calls: self.calls.begun,
+            programs: self.record.programs + u64::from(self.load_folder.is_some() && self.calls.begun > 0),
             own_calls_ok: self.calls.acknowledged,
             ..self.record.clone()
         }
@@ -121,6 +136,40 @@ impl Guests {
 }
 
 impl EventLoop {
+    /// Carries out the control of the application, and leaves its load and its invariants running. Meanwhile only guests are served.
+    pub(crate) async fn begin_application(&mut self) -> Result<Option<RunEnd>> {
+        let Some(application) = self.application.clone() else { return Ok(None) };
+        let folder = self.guests.as_ref().and_then(|guests| guests.load_folder.clone());
+        let mut control = std::pin::pin!(application.control(folder, self.plan.suite.system.nodes));
+        let mut postponed = Vec::new();
+        let result = loop {
+            tokio::select! {
+                result = &mut control => break result,
+                Some(incoming) = self.incoming.recv() => match incoming {
+                    Incoming::Guest(event) => drop(self.handle_guest_event(self.clock.now(), event)?),
+                    Incoming::Interrupted => return Ok(Some(RunEnd::Interrupted)),
+                    other => postponed.push(other),
+                },
+            }
+        };
+        // A node that has crashed under the load explains its failure, and is a finding.
+        let has_exit = postponed.iter().any(|incoming| matches!(incoming, Incoming::Exited(_)));
+        postponed.into_iter().for_each(|incoming| drop(self.sender.send(incoming)));
+        match result {
+            Err(_) if has_exit => self.application = None,
+            Err(why) => return Err(RecordingError::Setup(why)),
+            Ok(None) => {}
+            Ok(Some(load)) => {
+                self.director.hold();
+                self.spawn(async move {
+                    load.run().await;
+                    Incoming::LoadEnded
+                });
+            }
+        }
+        Ok(None)
+    }
+
     pub(super) fn handle_guest_event(&mut self, now: Nanos, event: GuestEvent) -> Result<Option<RunEnd>> {
         let is_open = self.phase() < Phase::FinalReads;
         let is_interrupted = self.director.is_interrupted();
@@ -221,25 +270,21 @@ impl EventLoop {
         })
     }
 
-    /// The variables that tell a program where the nodes are.
     fn environment(&self) -> BTreeMap<String, String> {
-        let Some(guests) = &self.guests else { return BTreeMap::new() };
         let suite = &self.plan.suite;
-        let serving = self.facts.serving(suite.system.nodes);
-        let host = |node: &NodeId| cluster::hosts::node_address(*node).to_string();
-        let address =
-            |node: &NodeId| host(node) + &guests.port.map(|port| format!(":{port}")).unwrap_or_default();
+        let port = self.guests.as_ref().and_then(|guests| guests.port);
+        let mut all = node_variables(&self.cluster, suite.system.nodes, port);
+        let socket = self.guests.as_ref().and_then(|guests| guests.socket.as_ref());
+        all.extend(socket.map(|socket| ("RAFTCHECK_SOCKET".to_owned(), socket.display().to_string())));
         let seconds =
             (suite.warm_up() + suite.duration()).div_f64(suite.system.speed.into()).as_secs_f64().ceil();
-        let all = [
-            ("SOCKET", Some(guests.socket.display().to_string())),
-            ("NODES", Some(serving.iter().map(address).collect::<Vec<_>>().join(","))),
-            ("HOSTS", Some(serving.iter().map(host).collect::<Vec<_>>().join(","))),
-            ("PORT", guests.port.map(|port| port.to_string())),
-            ("SECONDS", suite.script.is_none().then(|| seconds.to_string())),
-        ];
-        let all = all.into_iter().filter_map(|(name, value)| Some((format!("RAFTCHECK_{name}"), value?)));
-        let hosts = self.cluster.nodes().into_iter().chain(self.cluster.spares());
-        all.chain(hosts.map(|node| (format!("RAFTCHECK_N{}", node.0), host(&node)))).collect()
+        all.extend(suite.script.is_none().then(|| ("RAFTCHECK_SECONDS".to_owned(), seconds.to_string())));
+        all
     }
+}
+
+/// The bundled stores serve their clients at their lowest port.
+fn client_port(cluster: &Cluster) -> Option<u16> {
+    let lowest = || cluster.listens(NodeId(1)).iter().map(std::net::SocketAddr::port).min();
+    cluster.system().facts().stated_port.or_else(lowest)
 }

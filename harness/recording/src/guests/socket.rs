@@ -4,6 +4,7 @@
 //! event loop. Reference: `SO_PEERCRED` in unix(7).
 
 use std::path::Path;
+use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 
 use serde::Deserialize;
@@ -69,7 +70,9 @@ pub(super) async fn serve<T: From<GuestEvent> + Send + 'static>(
     listener: UnixListener,
     events: UnboundedSender<T>,
 ) {
-    for connection in 0..u64::MAX {
+    // A run may have a socket for its load, and another one.
+    static CONNECTIONS: AtomicU64 = AtomicU64::new(0);
+    loop {
         let stream = match listener.accept().await {
             Ok((stream, _)) => stream,
             Err(error) => {
@@ -80,7 +83,7 @@ pub(super) async fn serve<T: From<GuestEvent> + Send + 'static>(
             }
         };
         if stream.peer_cred().is_ok_and(|peer| peer.uid() == nix::unistd::geteuid().as_raw()) {
-            let events = events.clone();
+            let (events, connection) = (events.clone(), CONNECTIONS.fetch_add(1, Ordering::Relaxed));
             tokio::spawn(async move {
                 // An error is the end of the connection, like any other.
                 let _ = converse(stream, connection, &events).await;

@@ -17,8 +17,10 @@ use std::time::Duration;
 
 use checker::properties::names::COMMIT_ADVANCES;
 use cluster::cluster::{Cluster, NodeExited};
+use cluster::control::ClusterControl;
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
+use rundir::roster::Excuse;
 use rundir::{CallCounts, Nanos, RunEvent, RunRecord};
 use stores::system::NodeId;
 use suite::Expect;
@@ -58,10 +60,25 @@ pub(super) struct PostRunProbes<'a> {
     pub(super) absent_until: BTreeMap<NodeId, Nanos>,
     /// The nodes for which the final reads have already waited in vain, for as long as a confirmation takes.
     pub(super) overdue: Vec<NodeId>,
+    pub(super) application: Option<crate::application::Application>,
     pub(super) wait: InterruptibleWait,
 }
 
 impl PostRunProbes<'_> {
+    /// Asks the recovered cluster for each invariant, until that holds or its time is over.
+    async fn examine_invariants(&mut self, record: &mut RunRecord) {
+        let Some(application) = self.application.clone().filter(|_| self.plan.permanent.is_none()) else {
+            return;
+        };
+        let (roster, cluster) = (self.members.roster(), self.cluster.clone());
+        // The cluster serves, so its nodes cannot all have retired.
+        let are_all_retired =
+            cluster.nodes().iter().all(|node| roster.excuse(*node) == Some(Excuse::Retired));
+        let is_due = |node| (are_all_retired || roster.excuse(node).is_none()) && !cluster.is_damaged(node);
+        self.wait.with("checking the invariants", application.conclude_invariants(&is_due)).await;
+        record.application = Some(application.record());
+    }
+
     /// Asks the healed cluster what the judge needs for `recovers` and `commit-advances`.
     pub(super) async fn examine(&mut self, record: &mut RunRecord) {
         let Some(healed) = record.healed_at() else { return };
@@ -73,6 +90,7 @@ impl PostRunProbes<'_> {
                 self.examine_commits(record).await;
             }
             self.examine_nodes(healed, record).await;
+            self.examine_invariants(record).await;
         }
         record.roster = Some(self.members.roster());
         record.freezes = self.wait.clock.freezes(self.first_freeze);

@@ -147,8 +147,8 @@ fn every_scenario_has_its_labels_and_is_valid_by_the_schema() {
         {
             let source = ScenarioSource { file: &name, bytes: text.as_bytes(), cell: &situation.cell, case };
             let fit = |replaced| scenario::fit(replaced, source, &[], &vocabulary);
-            let on_others =
-                || ["etcd-gateway", "patroni"].into_iter().find_map(|store| fit(Replaced::store(store)).ok());
+            let mut others = ["etcd-gateway", "patroni", "postgres"].into_iter().map(Replaced::store);
+            let on_others = || others.find_map(|replaced| fit(replaced).ok());
             let fitted = fit(Replaced::default()).ok().or_else(on_others).unwrap();
             let labels: BTreeSet<&str> =
                 steps(&fitted).iter().filter_map(|step| step.label.as_deref()).collect();

@@ -14,7 +14,7 @@ use crate::registries::vocabulary_of;
 use crate::{Suite, WorkloadEntry, is_suite, read, read_file, schema, vocabulary};
 
 /// The bundled store has no actions, and gives its members by address.
-const NEED_A_STORE_FILE: [&str; 2] = ["action", "change-address"];
+const NEED_A_STORE_FILE: [&str; 3] = ["action", "change-address", "restore-backup"];
 
 fn suites(directory: &Path, found: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(directory).expect("the suites can be listed") {

@@ -88,13 +88,13 @@ fn lines(replies: &[&str]) -> Vec<String> {
 }
 
 async fn by_resp(op: Op, steps: impl Into<Vec<CallStep>>, replies: &[&str]) -> Outcome {
-    serve(&op, steps.into(), vec![lines(replies)]).await.0.perform(&op).await.outcome
+    serve(&op, steps.into(), vec![lines(replies)]).await.0.perform(&op, None).await.outcome
 }
 
 /// Each response has a connection of its own. It is given from its status on.
 async fn by_http(op: Op, steps: impl Into<Vec<CallStep>>, responses: &[&str]) -> Outcome {
     let connections = responses.iter().map(|response| vec![format!("HTTP/1.0 {response}")]).collect();
-    serve(&op, steps.into(), connections).await.0.perform(&op).await.outcome
+    serve(&op, steps.into(), connections).await.0.perform(&op, None).await.outcome
 }
 
 fn whole(body: &str) -> String {
@@ -159,8 +159,8 @@ async fn a_connection_that_watches_a_key_serves_no_other_call() {
     // The first connection would answer a third request.
     let connections = vec![lines(&["+OK", ":1", "-ERR used again"]), lines(&["+OK", ":2"])];
     let (client, _) = serve(&read(), ["WATCH k", "GET k"].map(resp).into(), connections).await;
-    assert_eq!(client.perform(&read()).await.outcome, saw(1));
-    assert_eq!(client.perform(&read()).await.outcome, saw(2));
+    assert_eq!(client.perform(&read(), None).await.outcome, saw(1));
+    assert_eq!(client.perform(&read(), None).await.outcome, saw(2));
 }
 
 #[tokio::test]
@@ -184,7 +184,7 @@ async fn a_line_that_a_dying_node_does_not_answer_is_unknown() {
     let step =
         CallStep { request: RequestTemplate::of(Transport::Line("put".into())), ..CallStep::default() };
     let (client, _) = serve(&write(), vec![step], vec![vec![String::new()]]).await;
-    assert!(matches!(client.perform(&write()).await.outcome, Outcome::Unknown(_)));
+    assert!(matches!(client.perform(&write(), None).await.outcome, Outcome::Unknown(_)));
 }
 
 #[tokio::test]
@@ -216,7 +216,7 @@ async fn an_accepted_request_is_unknown_unless_the_file_says_otherwise() {
 async fn a_request_names_its_coding_and_an_empty_body_its_length() {
     let response = "HTTP/1.1 103 Early Hints\r\n\r\nHTTP/1.1 204 No Content\r\n\r\n".to_owned();
     let (client, server) = serve(&write(), vec![http("PUT")], vec![vec![response]]).await;
-    assert_eq!(client.perform(&write()).await.outcome, DONE);
+    assert_eq!(client.perform(&write(), None).await.outcome, DONE);
     let request = server.await.unwrap();
     for part in ["PUT /a%2Fb ", "content-length: 0\r\n", "accept-encoding: identity\r\n"] {
         assert!(request.contains(part), "{request}");
@@ -365,7 +365,8 @@ async fn a_redirect_is_followed_to_a_node_of_the_cluster_and_nowhere_else() {
             }
             String::from_utf8_lossy(&request[..length]).into_owned()
         };
-        let (done, request) = tokio::join!(async move { client.perform(&write()).await }, first_request);
+        let (done, request) =
+            tokio::join!(async move { client.perform(&write(), None).await }, first_request);
         assert_eq!(
             (done.outcome, done.node, request.contains("ASKING")),
             (DONE, Some(NodeId(3)), is_followed)
@@ -386,11 +387,11 @@ async fn a_watch_goes_on_with_its_stream_and_repairs_nothing() {
     // The server takes one connection only, so later calls that get an answer have used the first stream.
     let mut outcome = nothing.clone();
     while outcome == nothing {
-        outcome = client.perform(&watch(5)).await.outcome;
+        outcome = client.perform(&watch(5), None).await.outcome;
     }
     assert_eq!(
         outcome,
         Outcome::Ok(Reply::Value(Value::List(vec![event(7, Value::Int(1)), event(4, Value::Nil)])))
     );
-    assert_eq!(client.perform(&watch(5)).await.outcome, nothing);
+    assert_eq!(client.perform(&watch(5), None).await.outcome, nothing);
 }

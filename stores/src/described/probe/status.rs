@@ -2,6 +2,7 @@
 //!
 //! Invariant: a request that several of these share is made once. A field whose answer does not come is absent.
 
+use std::sync::atomic::Ordering;
 use std::time::{Duration, Instant};
 
 use super::{ProbeResult, Subject, Watcher, says_yes, term, word};
@@ -70,6 +71,12 @@ impl Watcher {
             answer
                 .filter(|answer| answer.good)
                 .inspect(|answer| self.take_fields(&question.fields, answer, &mut subject, &mut view));
+        }
+        for invariant in store.invariants.iter().filter(|_| self.asks_conditions.load(Ordering::Relaxed)) {
+            if let Some(answer) = self.once(&subject, &invariant.probe.request, &mut heard, waiting).await {
+                let fits = answer.is_ok_and(|answer| invariant.judge(&answer, &subject.names).fits());
+                view.conditions.insert(invariant.name.clone(), fits);
+            }
         }
         // A node that serves and does not say who leads does not lead, as far as anybody knows.
         if let Some(probe) = &store.leader

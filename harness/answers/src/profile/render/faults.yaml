@@ -52,6 +52,9 @@ kinds:
   - en: upgrade
     zh: 升级
     rows: [rolling-upgrade]
+  - en: restore of a backup
+    zh: 恢复备份
+    rows: [restore-own-backup]
   - en: leader transfer
     zh: leader 转移
     rows: [leader-transfer]

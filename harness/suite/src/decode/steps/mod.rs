@@ -358,6 +358,11 @@ impl<'r, 'n> Reader<'r, 'n> {
             names: &self.names,
             nodes: self.system.hosts(),
             points: entry.map_or(&[], |entry| entry.failpoints),
+            conditions: entry
+                .iter()
+                .flat_map(|entry| &entry.facts.conditions)
+                .map(|own| &*own.name)
+                .collect(),
             tells: entry.map_or(Function::ALL, |entry| &entry.tells),
             events: entry.map_or(EventKinds::of(EventKind::ALL), |entry| {
                 entry.facts.events.visible().and(entry.facts.events.reported)

@@ -1,0 +1,74 @@
+# Takes a backup with the action of the store file while clients write, loses the data of all nodes, and restores it. Every write that
+# was acknowledged before the backup began must be there, and later ones may be missing.
+version: 1
+name: restore-own-backup
+scenario:
+  topic: operations
+  en: Can I restore my backup?
+  zh: 我的备份能恢复吗？
+procedures:
+  back-up:
+    steps:
+      - fault: { action: { name: backup, target: L } }
+        label: backup
+      - heal: backup
+  restore:
+    steps:
+      - fault: { restore-backup: {} }
+        label: fault
+      - heal: fault
+        label: healed
+steps:
+  - call: some-writes
+matrix:
+  - cell: under-load
+    situation:
+      en: A backup that was taken under load is restored on empty nodes
+      zh: 把负载下做的备份恢复到空节点上
+      hits: all
+      majority: lost
+      brief: true
+    steps:
+      - call: back-up
+      - call: some-writes
+      - call: restore
+  - cell: follower-down
+    situation:
+      en: The same, if a follower was down during the backup
+      zh: 同上，但备份期间有一个 follower 宕机
+      hits: all
+      majority: lost
+      brief: true
+      size: 3+
+    steps:
+      - kill: first(peers(L))
+      - call: some-writes
+      - call: back-up
+      - start: { node: crashed() }
+      - call: some-writes
+      - call: restore
+  - cell: appends
+    situation:
+      en: The backup is taken while clients append to lists
+      zh: 备份期间客户端在向列表追加
+      hits: all
+      majority: lost
+      brief: true
+    workload: { kind: append }
+    steps:
+      - call: back-up
+      - call: some-writes
+      - call: restore
+  - cell: transactions
+    situation:
+      en: The backup is taken while clients run transactions
+      zh: 备份期间客户端在运行事务
+      hits: all
+      majority: lost
+      brief: true
+    workload: { kind: transactions, rate: 400/s, op-timeout: 3s, keys: 8 }
+    steps:
+      - wait: 1s
+      - call: back-up
+      - call: some-writes
+      - call: restore

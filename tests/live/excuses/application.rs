@@ -1,0 +1,115 @@
+//! The pairs of the load, the invariants, retries and backups of a store file.
+
+use super::Pair;
+use crate::support::twin::{LEADER, Twin, twin, writes};
+
+/// No call of this workload shows a bug that only the load can see.
+const SETS: &str = "set";
+
+fn with_load(mode: &str) -> Twin {
+    let load = format!("load: {{ run: '/usr/bin/python3 -B -S load.py {{address}} {mode}', violation: 3 }}");
+    twin(SETS).store(&load).steps(&["kill: n1", "wait: 300ms", "start: n1", &writes(10)])
+}
+
+pub(super) fn load_under_kills() -> Pair {
+    let other =
+        |command: &str| twin(SETS).store(&format!("load: {command}")).steps(&["break: n1", &writes(10)]);
+    let until_broken =
+        "sh -c '! test -e {shared}/broken && exec /usr/bin/python3 -B -S {folder}/load.py {address} exit'";
+    let broken = other(until_broken).replace("post: /mark/broken", "run: 'touch {shared}/broken'");
+    let slowly_broken = broken
+        .clone()
+        .replace("! test -e {shared}/broken &&", "test -e {shared}/broken && sleep 3 && exit 1;");
+    Pair::new(
+        with_load("exit"),
+        with_load("exit").bugs("first-write-wins"),
+        "the load has found a violation: `a write was lost`",
+    )
+    .and(with_load("assert").bugs("first-write-wins"), "a write is read")
+    .and(broken, "worked before the faults, and fails on the recovered cluster")
+    .and(slowly_broken, "worked before the faults, and fails on the recovered cluster")
+}
+
+pub(super) fn load_with_calls() -> Pair {
+    let store = with_load("record").suite("checks: [linearizable]");
+    Pair::new(store.clone(), store.bugs("first-write-wins"), "to own")
+}
+
+/// The action `break` changes the answer of its node, and `mend` changes it back.
+fn with_invariant(broken: &str, keys: &str, steps: &[&str]) -> Twin {
+    let request = format!("run: \"sh -c 'if test -e {{data}}/broken; then {broken}; else echo good; fi'\"");
+    twin(SETS)
+        .action("mend: { run: 'rm {data}/broken' }")
+        .store(&format!("invariants: {{ sound: {{ {request}, {keys} }} }}"))
+        .steps(&[steps, &[&writes(10)]].concat())
+}
+
+const BREAK_AND_MEND: &[&str] =
+    &["break: n1", "wait: 'not holds(n1, sound)'", "mend: n1", "wait: 'holds(n1, sound)'"];
+
+pub(super) fn invariant_without_answer() -> Pair {
+    let always = |broken, steps| with_invariant(broken, "equals: good", steps);
+    Pair::new(
+        always("exit 1", BREAK_AND_MEND),
+        always("echo bad", &["break: n1"]),
+        "the invariant `sound` does not hold",
+    )
+    .and(always("exit 1", &["break: n1"]), "gets an error from the recovered cluster")
+}
+
+pub(super) fn invariant_after_recovery() -> Pair {
+    let later = |steps| with_invariant("echo bad", "equals: good, holds: after-recovery", steps);
+    Pair::new(later(BREAK_AND_MEND), later(&["break: n1"]), "the invariant `sound` does not hold")
+}
+
+pub(super) fn equal_invariant() -> Pair {
+    // A node is not excused after an action that has an `undo`.
+    let equal = |steps| {
+        with_invariant("echo bad", "holds: equal", steps)
+            .replace("post: /mark/broken", "post: /mark/broken, undo: { get: /ready }")
+            .nodes(2)
+    };
+    let [first, second] = ["{ break: n1, label: first }", "{ break: n2, label: second }"];
+    Pair::new(equal(&[first, "heal: first", second]), equal(&[second]), "differs between the nodes")
+}
+
+pub(super) fn retries() -> Pair {
+    let store =
+        twin("append").replace("/append/{key}\"", "/append/{key}\", headers: { X-Id: \"{request-id}\" }");
+    Pair::new(
+        store.clone().habits("unanswered-appends/3+deduplicates"),
+        store.habits("unanswered-appends/3"),
+        "exactly-once",
+    )
+    .noting("again under the same id")
+}
+
+pub(super) fn restore() -> Pair {
+    let steps = [
+        &writes(30),
+        "backup: n1",
+        &writes(30),
+        "{ fault: { restore-backup: {} }, label: lost }",
+        "heal: lost",
+        &writes(5),
+    ];
+    let store = twin("register, mix: { read: 1, write: 4 }, write-once: 80%")
+        .store(LEADER)
+        .environment("BACKUP: '{shared}/backup'")
+        .action("backup: { post: /backup/take }")
+        .action("restore: { post: /backup/restore, failed: 421 }")
+        .steps(&steps);
+    Pair::new(store.clone(), store.bugs("old-backup"), "lost-commits")
+}
+
+#[test]
+fn a_load_that_does_no_work_makes_the_run_vacuous() {
+    twin(SETS).store("load: 'true'").run().done.exits(4).prints("the load did no work");
+}
+
+#[test]
+fn a_load_or_an_invariant_that_is_wrong_on_the_new_cluster_is_a_mistake_in_the_store_file() {
+    let store = twin(SETS).store("invariants: { sound: { get: /ready, equals: fine } }");
+    store.run().done.exits(64).prints("the invariant `sound` does not hold on the new cluster");
+    twin(SETS).store("load: sh -c 'no-such-program'").run().done.exits(64).prints("no-such-program");
+}
