@@ -53,7 +53,7 @@ pub enum Holds {
     AfterRecovery,
     /// After the recovery, all nodes give the same answer.
     Equal,
-    /// It is no invariant, and only steps ask for it.
+    /// The request is a condition for steps, and no answer to it is a violation.
     Sometimes,
 }
 

@@ -171,7 +171,7 @@ fn of_invariant(
     seen: &InvariantRecord,
     restores: &Restores,
 ) -> Option<(&'static str, Vec<Evidence>)> {
-    // The nodes are empty for a while before a restore. What that does not mend is still wrong after the recovery.
+    // The nodes are empty for a while before a restore. An answer that the restore does not correct is still wrong after the recovery.
     if let Some(breach) =
         seen.breaches.iter().find(|breach| !restores.takes_back(breach.asked, breach.answered))
     {

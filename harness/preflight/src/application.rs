@@ -30,7 +30,7 @@ impl Trial {
         Ok(())
     }
 
-    /// It comes last, because the restore takes writes back.
+    /// Takes a backup and restores it. This is the last step of `try`, because the restore takes writes back.
     pub(super) async fn backup(&self) -> Result<(), String> {
         let target = if self.facts.reports_leader { "leader" } else { "n1" };
         let faults =

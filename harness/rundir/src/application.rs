@@ -48,7 +48,7 @@ pub struct LoadExit {
 #[serde(rename_all = "kebab-case")]
 pub enum LoadTrial {
     Works,
-    /// It has neither exited with 0 in its time, as it did before, nor failed at each node.
+    /// The load exited with 0 earlier in the run, but on the recovered cluster it was still running when its time was over.
     Undecided,
     /// Each start from this time on has failed. This is the last exit for each node.
     Fails {

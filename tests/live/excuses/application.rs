@@ -35,22 +35,22 @@ pub(super) fn load_with_calls() -> Pair {
     Pair::new(store.clone(), store.bugs("first-write-wins"), "to own")
 }
 
-/// The action `break` changes the answer of its node, and `mend` changes it back.
+/// The action `break` changes the answer of its node, and `revert` changes it back.
 fn with_invariant(broken: &str, keys: &str, steps: &[&str]) -> Twin {
     let request = format!("run: \"sh -c 'if test -e {{data}}/broken; then {broken}; else echo good; fi'\"");
     twin(SETS)
-        .action("mend: { run: 'rm {data}/broken' }")
+        .action("revert: { run: 'rm {data}/broken' }")
         .store(&format!("invariants: {{ sound: {{ {request}, {keys} }} }}"))
         .steps(&[steps, &[&writes(10)]].concat())
 }
 
-const BREAK_AND_MEND: &[&str] =
-    &["break: n1", "wait: 'not holds(n1, sound)'", "mend: n1", "wait: 'holds(n1, sound)'"];
+const BREAK_AND_REVERT: &[&str] =
+    &["break: n1", "wait: 'not holds(n1, sound)'", "revert: n1", "wait: 'holds(n1, sound)'"];
 
 pub(super) fn invariant_without_answer() -> Pair {
     let always = |broken, steps| with_invariant(broken, "equals: good", steps);
     Pair::new(
-        always("exit 1", BREAK_AND_MEND),
+        always("exit 1", BREAK_AND_REVERT),
         always("echo bad", &["break: n1"]),
         "the invariant `sound` does not hold",
     )
@@ -59,7 +59,7 @@ pub(super) fn invariant_without_answer() -> Pair {
 
 pub(super) fn invariant_after_recovery() -> Pair {
     let later = |steps| with_invariant("echo bad", "equals: good, holds: after-recovery", steps);
-    Pair::new(later(BREAK_AND_MEND), later(&["break: n1"]), "the invariant `sound` does not hold")
+    Pair::new(later(BREAK_AND_REVERT), later(&["break: n1"]), "the invariant `sound` does not hold")
 }
 
 pub(super) fn equal_invariant() -> Pair {
