@@ -2,7 +2,7 @@
 # If the calls have ids, the clients send those updates again, and the store must not carry them out twice.
 version: 1
 name: retries
-system: { use: raftkv, nodes: 3, rules: { preset: production } }
+system: { use: raftkv, nodes: 3, resend-after: 200ms, rules: { preset: production } }
 workload: { kind: append, clients: 6, rate: 100/s, op-timeout: 1s }
 duration: 30s
 faults:
@@ -13,7 +13,7 @@ faults:
     - wait: 300ms
     # The kernel of a dead node would still deliver its answers.
     - connections: { target: all, how: reset, links: clients, for: 2s }
-    - kill: { target: actor, for: 2s }
+    - kill: { target: actor, limit: none, for: 2s }
     - wait: 3s
   repeat: 8
 quiesce: 5s

@@ -47,6 +47,24 @@ matrix:
       - start: { node: crashed() }
       - call: some-writes
       - call: restore
+  - cell: deletes
+    situation:
+      en: A key was deleted just before the backup
+      zh: 备份前刚删除了一个 key
+      hits: all
+      majority: lost
+      brief: true
+    steps:
+      - put: { at: L, key: deleted, value: 1, client: writer }
+      # A backup may combine the last snapshot with what came after it.
+      - snapshot: { node: L, expect: any }
+        optional: true
+      - call: some-writes
+      - delete: { at: L, key: deleted, client: writer }
+      - call: back-up
+      - call: restore
+      - call: some-writes
+      - get: { at: first(primaries()), key: deleted, client: checker }
   - cell: appends
     situation:
       en: The backup is taken while clients append to lists
@@ -71,4 +89,30 @@ matrix:
       - wait: 1s
       - call: back-up
       - call: some-writes
+      - call: restore
+  - cell: slow-copy
+    situation:
+      en: The backup takes long, as that of a large database does, and the node takes snapshots or checkpoints meanwhile
+      zh: 备份像大型数据库的备份那样耗时，其间节点在生成快照或检查点
+      hits: all
+      majority: lost
+      brief: true
+    workload: { rate: 400/s, op-timeout: 3s }
+    steps:
+      - fault: { disk-slow: { target: L, sync: 0ms, read: 3ms, limit: none } }
+        label: slow
+      - parallel:
+          - - call: back-up
+          - - repeat: 10
+              do:
+                - wait: 200ms
+                - snapshot: { node: L, expect: any }
+                  optional: true
+                - repeat: 1
+                  optional: true
+                  do:
+                    - fault: { action: { name: checkpoint, target: L } }
+                      label: checkpoint
+                    - heal: checkpoint
+      - heal: slow
       - call: restore

@@ -1,5 +1,5 @@
 # Nodes of release 0.1.0 and of this release form one cluster. They change their release, fail and are cut off. Each release understands
-# the other's messages and files, so no acknowledged write is lost. docs/reference/compatibility.md lists the releases that work together.
+# the other's messages and files, so no acknowledged write is lost. docs/raft/raftkv.md lists the releases that work together.
 version: 1
 name: upgrade-mixed
 system:

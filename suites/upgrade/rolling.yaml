@@ -1,5 +1,5 @@
 # A rolling upgrade: one node after the other gets the new program, and keeps its data. Meanwhile clients work, leaders are cut off and
-# a node is killed. A downgrade works the same way. docs/reference/compatibility.md lists the releases that work together.
+# a node is killed. A downgrade works the same way. docs/raft/raftkv.md lists the releases that work together.
 version: 1
 name: upgrade-rolling
 system:

@@ -34,7 +34,7 @@ fn has_anchor(page: &Path, anchor: &str) -> bool {
 
 #[test]
 fn every_link_leads_to_a_file_and_a_heading() {
-    let folders = ["docs", "checker", "raftkv", "real-stores", "packaging", "suites"];
+    let folders = ["docs", "checker", "cluster", "harness", "raftkv", "real-stores", "packaging", "suites"];
     let mut pages = Vec::from_iter(folders.iter().flat_map(|folder| files_below(folder, "md")));
     pages.extend(["README.md", "README.zh.md", "CHANGELOG.md"].map(|name| root().join(name)));
     // The answer book has anchors of its own, and the parts of the table's page link from that page.

@@ -18,6 +18,7 @@ class Machine:
         # The time of the last write of each key.
         self.written = {}
         self.tombstones = set()
+        self.deleted = {}
         self.number = 0
         # The leader's clock when it logged the current entry.
         self.now = 0
@@ -39,7 +40,7 @@ class Machine:
         return self.number
 
     def dump(self, *_: object) -> tuple[int, object]:
-        items = list(self.values.items())
+        items = list({**self.deleted, **self.values}.items())
         return OK, items[: len(items) // 2] if has("old-backup") else items
 
     def restore(self, _, values):
@@ -78,6 +79,8 @@ class Machine:
     def delete(self, key, _):
         if has("deletes-for-good"):
             self.tombstones.add(key)
+        if has("backup-revives") and key in self.values:
+            self.deleted[key] = self.values[key]
         if not has("ignores-deletes"):
             self.values.pop(key, None)
         return OK, None

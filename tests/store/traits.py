@@ -115,6 +115,7 @@ BUGS = {
     "loses-first-keys-everywhere": "Writes to the first keys of the audit are acknowledged and not applied.",
     "never-expires": "A lease never expires.",
     "halves-transfer": "A transfer takes from one account, and gives nothing to the other.",
+    "backup-revives": "A backup has the keys that were deleted.",
     "old-backup": "A backup lacks the newer half of the keys.",
     "repeats": "An update is applied twice, or an id is given out twice.",
     "revives": "An expired key is missing for one read, and then stays for ever.",

@@ -178,6 +178,9 @@ start-install: ["heal: partition"]
 start-recovery: ["kill: { target: $node, limit: none, for: 0.01T }"]
 start-peer-loss: ["kill: { target: rest, limit: none }"]
 start-reset: ["connections: { target: $node, how: reset, for: 0.3T }"]
+start-torn-writes: ["power-failure: { target: $node, unsynced: some, keep: 100%, torn: 100%, limit: none, for: 0.1T }"]
+# Until its first checkpoint, a store can rebuild each page from its log.
+earlier-flush: ["$the-activity; wait: 3T; after: write"]
 start-transfer: ["transfer-leader: { target: neighbour }"]
 short-absence: ["$cut-off-neighbour; wait: 0.3..0.8T; after: write"]
 absence-beyond-log: ["$cut-off-neighbour; $quick-fill"]
@@ -242,7 +245,7 @@ paused-leader: ["wait: write; wait: 1..2T; wait: leader; pause: { target: actor,
 # The requests still arrive over the open connections. The retries reach another leader, or nodes that have restarted.
 # Without the reset, the kernel would deliver the answers in the end.
 lost-answers:
-  - "$wait-for-leader; wait: 0.3T; network: { target: all, links: clients, direction: outgoing, loss: 100% }; wait: 0.3..0.6T;
+  - "$round-start; wait: 0.3T; network: { target: all, links: clients, direction: outgoing, loss: 100% }; wait: 0.3..0.6T;
     connections: { target: all, how: reset, links: clients, for: 2T }; $forgetting; wait: 0.1T; heal: network; wait: 1.5T; after: write; wait: 0.5T"
 forgetting:
   - "kill: { target: actor, limit: none, for: 1.5..2.5T }"
@@ -250,10 +253,10 @@ forgetting:
   - "transfer-leader: { target: neighbour }"
   - "<take-snapshot: { target: all }; wait: 0.2T|>; kill: { target: all, limit: none, for: 0.01T }"
 backup-and-restore:
-  - "$wait-for-leader; wait: 0.5..2T; <||$beside-backup>; action: { name: backup, target: actor, for: 0s }; <||$fault-in-backup>;
+  - "$round-start; wait: 0.5..2T; <||$beside-backup>; action: { name: backup, target: actor, for: 0s }; <||$fault-in-backup>;
     wait: 0.3..1T; heal: [partition, network, disk-slow, kill]; after: write; restore-backup: {}; after: restart; after: write; wait: 1T"
-beside-backup: [$latency, "$cut-off-neighbour", "disk-slow: { target: actor, sync: 0.1..0.3T }", "take-snapshot: { target: all }"]
-fault-in-backup: ["kill: { target: neighbour, limit: none }", "partition: { shape: isolate, target: actor }"]
+beside-backup: [$latency, "$cut-off-neighbour", "disk-slow: { target: actor, sync: 0.1..0.3T, read: <0ms|3ms> }", "take-snapshot: { target: all }"]
+fault-in-backup: [$action-after-write, "kill: { target: neighbour, limit: none }", "partition: { shape: isolate, target: actor }"]
 
 separate-halves: ["network: { target: successors, peer: predecessors, loss: 100%, for: 5T }"]
 kill-and-restart: ["kill: { target: actor, limit: none, for: 0.01T }"]

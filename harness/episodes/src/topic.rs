@@ -373,6 +373,12 @@ mod tests {
     }
 
     #[test]
+    fn a_store_without_a_leader_has_its_backups_restored_too() {
+        let suite = drawn(&subject("postgres"), "backups", 1);
+        assert!(faults(&suite).iter().any(|used| used.fault == "restore-backup"), "{suite:?}");
+    }
+
+    #[test]
     fn a_leader_is_paused_for_longer_than_the_ttl_of_its_leases() {
         let etcd = Subject { fails_over: true, ..subject("etcd-gateway") };
         let topic = Some(EpisodeTopic::named("paused-leader"));

@@ -5,7 +5,6 @@
 use std::collections::BTreeSet;
 
 use checker::history::visible;
-use checker::properties::names::LINEARIZABLE;
 use checker::verdict::{Actor, Coverage, Evidence, Verdict, counted};
 use rundir::application::{InvariantRecord, LastAnswers, LoadExit, LoadRecord, LoadTrial, RetryCounts};
 use rundir::plan::Plan;
@@ -14,7 +13,7 @@ use stores::system::NodeId;
 
 use crate::evidence::RecordedRun;
 use crate::restores::Restores;
-use crate::{Check, INVARIANTS, Item, LOAD, Omission, expected, violated};
+use crate::{Check, INVARIANTS, Item, LOAD, Omission, expected, load_calls, violated};
 
 /// The most characters of an answer in a proof.
 const SHOWN_MAX: usize = 160;
@@ -90,8 +89,8 @@ pub(crate) fn judge(plan: &Plan, recorded: &RecordedRun) -> JudgedApplication {
         let has_codes = facts.load.as_ref().is_some_and(|load| !load.violation_codes.is_empty());
         let gap = if load.after_recovery == Some(LoadTrial::Undecided) {
             Some("the load after the recovery, because it did not end")
-        } else if calls.0 > 0 && plan.suite.checks.iter().all(|used| used.check != LINEARIZABLE) {
-            Some("the calls of the load, because this workload has no check `linearizable`")
+        } else if calls.0 > 0 && load_calls::check(&plan.suite).is_none() {
+            Some("the calls of the load, which need the check `linearizable` or `read-after-write`")
         } else if has_codes && !recorded.restores.is_empty() {
             Some("the load's own verdicts, because a restore has taken writes back")
         } else if has_codes && load.successes == 0 && load.violations.is_empty() {

@@ -15,7 +15,7 @@ use suite::{CheckUse, Suite};
 use super::evidence::RecordedRun;
 use super::judged::Check;
 use super::limits::JudgeLimits;
-use super::{expected, leases, mixed, proof, reported, undecided};
+use super::{expected, leases, load_calls, mixed, proof, reported, undecided};
 
 /// Reads traces and history into `recorded`, and judges the checks of the suite, in its order.
 pub(super) fn judge(
@@ -60,6 +60,8 @@ pub(super) fn judge(
             checks.push(property(check, suite, recorded, &trace, &allowance));
         }
     }
+    let of_load = load_calls::added_check(suite, &recorded.history);
+    checks.extend(of_load.map(|check| property(&check, suite, recorded, &trace, &allowance)));
 
     // The store's own assertions count even if the suite does not ask for them.
     if recorded.assertions.are_made() && suite.checks.iter().all(|check| check.check != "assertions") {

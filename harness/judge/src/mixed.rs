@@ -1,25 +1,27 @@
-//! Judges a run with several workloads.
+//! Judges a run with several workloads. The calls of a load count as one of them.
 //!
 //! Invariant: a check sees only the keys of the workloads that it is for, and one workload at a time. It would take an expired
 //! lease for a lost write, and a register for a counter.
 
 use std::borrow::Cow;
 
-use checker::history::{Operation, Recording};
+use checker::history::{Key, Operation, Recording};
 use checker::properties;
 use checker::verdict::{Cause, Coverage, Power, Verdict};
 use rundir::plan::Plan;
 use suite::Suite;
 
-use crate::{Check, Item, Omission};
+use crate::{Check, Item, LOAD, Omission, load_calls};
 
-/// The part of a history that a check judges.
+/// The calls of raftcheck's own workloads that a check judges.
 pub(super) fn calls_for<'h>(check: &str, suite: &Suite, history: &'h Recording) -> Cow<'h, Recording> {
-    if suite.workload.also.is_empty() {
+    let (is_mixed, of_load) = (!suite.workload.also.is_empty(), load_calls::keys(suite, history));
+    if !is_mixed && of_load.is_empty() {
         return Cow::Borrowed(history);
     }
     let kinds = suite.workload.judged_by(check);
-    Cow::Owned(history.on_keys(|key| kinds.contains(&suite.workload.kind_of(key))))
+    let is_judged = |key: &Key| !is_mixed || kinds.contains(&suite.workload.kind_of(key));
+    Cow::Owned(history.on_keys(|key| !of_load.contains(key) && is_judged(key)))
 }
 
 /// The verdict of a check on all workloads that it is for: the first violation, or else the first verdict that is inconclusive.
@@ -30,13 +32,21 @@ pub(super) fn verdict(
     history: &Recording,
     judge: impl Fn(&Recording) -> Verdict,
 ) -> Verdict {
-    let kinds = suite.workload.judged_by(check);
-    if kinds.len() < 2 {
+    let mut kinds: Vec<&str> = suite.workload.judged_by(check);
+    let of_load = load_calls::keys(suite, history);
+    if !of_load.is_empty() && load_calls::check(suite) == Some(check) {
+        // The steps of a scenario may call any function, whatever its workload is.
+        if kinds.is_empty() && load_calls::is_in(suite, check) {
+            kinds.push(&suite.workload.kind);
+        }
+        kinds.push(LOAD);
+    } else if kinds.len() < 2 {
         return judge(&calls_for(check, suite, history));
     }
+    let kind_of = |key: &Key| if of_load.contains(key) { LOAD } else { suite.workload.kind_of(key) };
     let (mut all, mut counts, mut undecided) = (Coverage::default(), Vec::new(), None);
     for kind in kinds {
-        match judge(&history.on_keys(|key| suite.workload.kind_of(key) == kind)) {
+        match judge(&history.on_keys(|key| kind_of(key) == kind)) {
             violated @ Verdict::Violated(_) => return violated,
             Verdict::Inconclusive(cause) => undecided = undecided.or(Some(cause)),
             Verdict::Holds(part) => {

@@ -10,13 +10,15 @@ use checker::history::{Event, EventBody, Outcome, ProcessId, Reply};
 use nemesis::faults::RESTORE_BACKUP;
 use nemesis::target::Target;
 use rundir::layout::RunDir;
-use rundir::{FaultOutcome, FaultSpan, Nanos};
+use rundir::{FaultOutcome, FaultSpan, GUEST_PROCESSES, Nanos};
 use stores::action::{BACKUP, RESTORE};
 
 /// The reason in the outcome of a call that was answered between a backup and its restore.
 pub(crate) const TAKEN_BACK: &str = "taken back by a restore";
 /// The first process under which a client goes on whose call was taken back.
 const PROCESSES_FROM: u64 = 900_000_000;
+/// The same for a guest, whose processes stay among [`GUEST_PROCESSES`].
+const GUEST_PROCESSES_FROM: u64 = 400_000_000;
 
 /// The times that restores have taken back, in their order.
 #[derive(Clone, Debug, Default)]
@@ -122,7 +124,9 @@ impl Rewriter {
                 } else {
                     *outcome = Outcome::Unknown(why);
                     self.made += 1;
-                    self.successors.insert(recorded, ProcessId(PROCESSES_FROM + self.made));
+                    let is_guest = GUEST_PROCESSES.contains(&recorded.0);
+                    let first = if is_guest { GUEST_PROCESSES_FROM } else { PROCESSES_FROM };
+                    self.successors.insert(recorded, ProcessId(first + self.made));
                 }
             }
         }

@@ -21,6 +21,7 @@ mod recovery;
 pub mod roster;
 mod run_event;
 pub mod saved_cluster;
+pub mod stack;
 pub mod withheld;
 mod writes;
 
@@ -65,6 +66,8 @@ pub const FINAL_WRITES: &str = "between-final-reads";
 
 /// The first process of the steps' own clients, if a workload runs beside them.
 pub const STEP_PROCESSES_FROM: u64 = 1_000_000_000;
+/// The processes of guests, apart from those of clients and steps.
+pub const GUEST_PROCESSES: std::ops::Range<u64> = 2_000_000..FOLLOW_UP_PROCESSES_FROM;
 /// The processes of the calls that follow a hold are numbered from here.
 pub const FOLLOW_UP_PROCESSES_FROM: u64 = 500_000_000;
 

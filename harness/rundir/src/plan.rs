@@ -96,6 +96,9 @@ pub struct Demands {
     pub every_fault: bool,
     /// The run is vacuous if the leader never changed.
     pub leader_change: bool,
+    /// The run is vacuous unless a call that was sent again under its id got an answer.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub answered_retry: bool,
     /// The record lists the crash points, also if no fault needs them.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub crash_points: bool,
@@ -169,7 +172,7 @@ impl Demands {
 
     /// For a part of this run, which cannot gather the evidence that was demanded of the whole.
     pub fn of_part(self) -> Self {
-        Self { every_fault: false, leader_change: false, ..self }
+        Self { every_fault: false, leader_change: false, answered_retry: false, ..self }
     }
 
     /// For a repetition that only counts outages, whatever would have ended them.

@@ -40,6 +40,10 @@ pub(crate) fn adapt(
 ) -> Vec<String> {
     let mut notes = Vec::new();
     let name = store.file.as_deref().unwrap_or(store.entry.name);
+    // Without a leader, the actor of a step stays the node that has acknowledged a write.
+    if let Some(YamlValue::List(steps)) = entry_mut(root, &["faults", "steps"]).map(|list| &mut list.value) {
+        steps.retain(|step| store.facts.reports_leader || scalar_at(step, "wait") != Some("leader"));
+    }
     let YamlValue::Map(suite) = &mut root.value else { return notes };
     suite.retain(|entry| !["checks", "thresholds", "quiesce"].contains(&entry.key.as_str()));
     if let Some(system) = suite.iter_mut().find(|entry| entry.key == "system")
@@ -416,9 +420,8 @@ fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) 
 /// Leaves faults out that cannot be done to the store.
 fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabulary, notes: &mut Vec<String>) {
     let Some(faults) = suite.iter_mut().find(|entry| entry.key == "faults") else { return };
-    let YamlValue::Map(entries) = &mut faults.value.value else { return };
-    let Some(mix) = entries.iter_mut().find(|entry| entry.key == "mix") else { return };
-    let YamlValue::List(items) = &mut mix.value.value else { return };
+    let Some(mix) = entry_mut(&mut faults.value, &["mix"]) else { return };
+    let YamlValue::List(items) = &mut mix.value else { return };
     if !store.facts.reports_leader {
         notes.push(format!("{} does not report its leader: faults target any node", store.entry.name));
         items.iter_mut().for_each(target_any);
@@ -462,11 +465,8 @@ fn drop_unseen_moment(fault: &mut YamlNode, store: &SystemEntry, notes: &mut Vec
     let moment = entries.iter().find(|entry| entry.key == WHEN).and_then(|entry| Moment::named(&word(entry)));
     let Some(moment) = moment.filter(|moment| !moment.is_reported(&store.facts)) else { return };
     entries.retain(|entry| entry.key != WHEN && !is_around_actor(&word(entry)));
-    notes.push(format!(
-        "`when: {}` is left out: {} does not show that moment",
-        moment.name(),
-        store.entry.name
-    ));
+    let (moment, store) = (moment.name(), store.entry.name);
+    notes.push(format!("`when: {moment}` is left out: {store} does not show that moment"));
 }
 
 /// Removes `directories: strict` from a fault. It makes all disks of the run lose files that ext4 and XFS would keep.

@@ -48,7 +48,7 @@ fn suite(vocabulary: &Vocabulary) -> Value {
         "warm-up": duration("How long the clients work before the first fault can come.", Some(decode::WARM_UP)),
         "duration": duration("How long faults are injected.", None),
         "faults": faults(vocabulary),
-        "quiesce": duration("The longest that the cluster may take to acknowledge writes again after everything is healed; etcd has 30s.", Some(decode::QUIESCE)),
+        "quiesce": duration("The longest that the cluster may take to acknowledge writes again after everything is healed. A store file's `recovery` replaces the default.", Some(decode::QUIESCE)),
         "audit": audit(),
         "checks": checks(vocabulary),
         "thresholds": thresholds(&vocabulary.measures),

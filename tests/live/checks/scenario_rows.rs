@@ -225,6 +225,7 @@ fn operations() -> Vec<Vec<Twins>> {
             "old-backup",
             Unsafe,
         ),
+        bug(&["restore-own-backup/deletes"], "failover", "backup-revives", Unsafe),
         bug(&["big-value/leader"], "failover", "truncates", Unsafe),
     ]
 }

@@ -1,14 +1,19 @@
 //! The pairs of the load, the invariants, retries and backups of a store file.
 
 use super::Pair;
+use crate::support::finish;
 use crate::support::twin::{LEADER, Twin, twin, writes};
 
 /// No call of this workload shows a bug that only the load can see.
 const SETS: &str = "set";
 
 fn with_load(mode: &str) -> Twin {
+    with_load_beside(SETS, mode)
+}
+
+fn with_load_beside(workload: &'static str, mode: &str) -> Twin {
     let load = format!("load: {{ run: '/usr/bin/python3 -B -S load.py {{address}} {mode}', violation: 3 }}");
-    twin(SETS).store(&load).steps(&["kill: n1", "wait: 300ms", "start: n1", &writes(10)])
+    twin(workload).store(&load).steps(&["kill: n1", "wait: 300ms", "start: n1", &writes(10)])
 }
 
 pub(super) fn load_under_kills() -> Pair {
@@ -30,9 +35,20 @@ pub(super) fn load_under_kills() -> Pair {
     .and(slowly_broken, "worked before the faults, and fails on the recovered cluster")
 }
 
-pub(super) fn load_with_calls() -> Pair {
-    let store = with_load("record").suite("checks: [linearizable]");
-    Pair::new(store.clone(), store.bugs("first-write-wins"), "to own")
+pub(super) fn load_with_calls(workload: &'static str) -> Pair {
+    let store = with_load_beside(workload, "record");
+    Pair::new(store.clone(), store.bugs("first-write-wins"), "to own").noting("of `load`")
+}
+
+/// A load that checks its data only when it is told to end.
+pub(super) fn load_with_last_words() -> Pair {
+    let store = |code: u8| {
+        let command =
+            format!("trap \"echo its last words; exit {code}\" TERM; /usr/bin/python3 -B -S {{folder}}/load.py {{address}} exit");
+        let run = format!("sh -c '{command}; tail -f /dev/null & wait'");
+        twin(SETS).store(&format!("load:\n  violation: 3\n  run: {run}"))
+    };
+    Pair::new(store(1), store(3), "the load has found a violation: `its last words`")
 }
 
 /// The action `break` changes the answer of its node, and `revert` changes it back.
@@ -73,15 +89,80 @@ pub(super) fn equal_invariant() -> Pair {
     Pair::new(equal(&[first, "heal: first", second]), equal(&[second]), "differs between the nodes")
 }
 
+fn with_ids() -> Twin {
+    twin("append").replace("/append/{key}\"", "/append/{key}\", headers: { X-Id: \"{request-id}\" }")
+}
+
 pub(super) fn retries() -> Pair {
-    let store =
-        twin("append").replace("/append/{key}\"", "/append/{key}\", headers: { X-Id: \"{request-id}\" }");
+    let store = with_ids();
     Pair::new(
         store.clone().habits("unanswered-appends/3+deduplicates"),
         store.habits("unanswered-appends/3"),
         "exactly-once",
     )
     .noting("again under the same id")
+}
+
+/// Loses the answer to the first attempt of each third append. With `once`, it skips an id that it has sent before.
+const RETRYING_CLIENT: &str = r#"
+import json, os, sys, urllib.error, urllib.request
+
+start = json.loads(input())
+for line in sys.stdin:
+    call = json.loads(line)
+    sent = f"{sys.argv[1]}/{call.get('request-id')}"
+    is_repeated = call["op"] == "append" and os.path.exists(sent)
+    url = f"http://{start['nodes']['n1']}:8000/{call['op']}/{call['key']}"
+    try:
+        if not (is_repeated and sys.argv[2] == "once"):
+            text = urllib.request.urlopen(url, str(call.get("value", "")).encode()).read()
+        answer = {"ok": json.loads(text) if call["op"] == "read" else None}
+    except urllib.error.HTTPError:
+        answer = {"missing": True}
+    if call["op"] == "append" and call["request-number"] % 3 == 0 and not is_repeated:
+        open(sent, "w").close()
+        answer = {"unknown": "the answer was lost"}
+    print(json.dumps(answer), flush=True)
+"#;
+
+#[test]
+fn a_client_program_gets_the_same_id_for_each_attempt() {
+    for (mode, code, text) in [("once", 0, "again under the same id"), ("twice", 1, "exactly-once")] {
+        let client = format!(
+            "program: /usr/bin/python3 -B -S client.py {{shared}} {mode}\n  calls: [read, append]\n  request-ids: [append]"
+        );
+        let store =
+            twin("append").functions(&[]).replace("failed: [413, 421, 429]", &client).op_timeout("2s");
+        let place = store.place();
+        place.write("client.py", RETRYING_CLIENT);
+        finish(&mut store.command(&place)).exits(code).prints(text);
+    }
+}
+
+#[test]
+fn the_suite_of_retries_passes_only_if_a_retry_was_answered() {
+    let run =
+        |store: Twin, habits: &str| {
+            let place = store.store("failover: 1s").place();
+            finish(&mut place.raftcheck(&format!(
+                "run retries --store store.yaml --nodes 1 --for 5s --set habits={habits}"
+            )))
+        };
+    run(with_ids(), "deduplicates").exits(0).prints("again under the same id");
+    run(with_ids(), "none").exits(1).prints("exactly-once");
+    run(twin("append"), "none").exits(4).prints("no call of this workload has an id");
+}
+
+#[test]
+fn a_violated_invariant_makes_an_answer_unsafe() {
+    // The node has this file from its second start on.
+    let store = twin(SETS)
+        .before_start("test -e {data}/started && touch {data}/broken; touch {data}/started")
+        .store("invariants: { sound: { run: \"sh -c 'test -e {data}/broken && echo bad || echo good'\", equals: good } }");
+    let place = store.place();
+    finish(&mut place.raftcheck("ask restart-all-recovers --store store.yaml --nodes 1"))
+        .exits(1)
+        .prints("`sound` does not hold");
 }
 
 pub(super) fn restore() -> Pair {

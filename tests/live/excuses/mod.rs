@@ -118,7 +118,9 @@ fn pair_of_absence() -> Vec<Case> {
 fn pair_of_application() -> Vec<Case> {
     let pairs = [
         ("load-that-loses-its-connection", application::load_under_kills()),
-        ("load-with-calls", application::load_with_calls()),
+        ("load-with-calls", application::load_with_calls("set")),
+        ("load-with-calls-beside-transactions", application::load_with_calls("transactions")),
+        ("load-with-last-words", application::load_with_last_words()),
         ("invariant-without-answer", application::invariant_without_answer()),
         ("invariant-after-recovery", application::invariant_after_recovery()),
         ("equal-invariant", application::equal_invariant()),

@@ -51,7 +51,7 @@ fn mount_ext4(top: &Path) -> Result<Disk, String> {
         .arg(&image)
         .arg("128M"))?;
     // The first options keep ext4 from writing pages back before it is asked to.
-    // `dioread_lock` and `discard` make a new block read as zeros if its first write has failed. See docs/reference/disks.md.
+    // `dioread_lock` and `discard` make a new block read as zeros if its first write has failed. See cluster/README.md.
     let options = "loop,commit=3600,noauto_da_alloc,data=writeback,dioread_lock,discard,X-mount.mkdir";
     run(Command::new("mount").args(["-o", options]).arg(&image).arg(top.join("ext4")))?;
     Ok(device)

@@ -13,7 +13,7 @@ use crate::grown::is_audited;
 use crate::leases::LeaseTimes;
 use crate::options::OverlapOptions;
 use crate::overlaps::choice::Layout;
-use crate::overlaps::{CALLS, Event, INSTALL, MANY_WRITES, Overlap, RECOVERY, Role, Window};
+use crate::overlaps::{CALLS, Event, INSTALL, MANY_WRITES, Overlap, RECOVERY, Role, TORN_WRITES, Window};
 
 /// An episode with looks has this many times the lowest rate of calls.
 const LOOK_RATE_FACTOR: f64 = 2.0;
@@ -153,7 +153,11 @@ impl Draft<'_> {
             crash => format!("{}, side: <before|after>, hold: {failovers:.1}T, down: 0.02T", crash.word()),
         };
         let names = vec![
-            ("before-second", overlap.second.before.to_owned()),
+            (
+                "before-second",
+                if overlap.second.id == TORN_WRITES { "$earlier-flush" } else { overlap.second.before }
+                    .to_owned(),
+            ),
             ("until-second", format!("wait: {delay:.1}T")),
             ("the-second", overlap.second.start.clone()),
             ("the-hold", format!("skip: {}, how: {how}", overlap.skip)),

@@ -2,6 +2,7 @@
 //!
 //! No window avoids the point of a known finding. The ledger keeps its cell from coming again soon, and the other cells may show other bugs there.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 use nemesis::traits::{CRASH_AT, timed_fault};
@@ -10,7 +11,7 @@ use rand_chacha::ChaCha12Rng;
 use rundir::{CrashEffect, PointName};
 
 use super::ledger::{Ledger, Tries};
-use super::{CALLS, Event, INSTALL, MANY_WRITES, Overlap, Role, Window};
+use super::{CALLS, Event, INSTALL, MANY_WRITES, Overlap, Role, TORN_WRITES, Window};
 use crate::options::OverlapOptions;
 
 /// The most looks in one episode.
@@ -60,14 +61,31 @@ impl Layout {
                         row: format!("{name} at {}", role.phrase()),
                         role,
                         activity,
-                        points: points.clone(),
+                        points: if second.id == TORN_WRITES {
+                            flush_among(&points, seen)
+                        } else {
+                            points.clone()
+                        },
                         second,
                     }));
                 }
             }
         }
+        cells.retain(|cell| !cell.points.is_empty());
         cells
     }
+}
+
+/// The sync at which an activity has most to lose: the first one of the file that it writes most often, and that ordinary calls do not sync.
+fn flush_among<'a>(points: &[&'a String], seen: &Ledger) -> Vec<&'a String> {
+    let of_calls = seen.points_of_calls();
+    let writes = |sync: &str| {
+        let passes = points.iter().map(|point| PointName::of(point));
+        passes.filter(|pass| pass.operation == "write" && pass.path == PointName::of(sync).path).count()
+    };
+    let syncs = points.iter().copied().filter(|point| PointName::of(point).operation == "sync");
+    let flushes = syncs.filter(|sync| !of_calls.contains(sync) && writes(sync) > 0);
+    Vec::from_iter(flushes.min_by_key(|sync| Reverse(writes(sync))))
 }
 
 /// The names of the rows of an activity, each with its operations.
@@ -201,7 +219,7 @@ impl WindowChooser<'_> {
         let cost = 1.0 + fills as f64 * self.fill_writes as f64 / self.options.fill_writes_per_window;
         let of_second = match cell.second.id.as_str() {
             // Only in these columns does the operation mostly fail, which it can do in several ways.
-            CALLS | CRASH_AT => self.options.failure_column_weight,
+            CALLS | CRASH_AT | TORN_WRITES => self.options.failure_column_weight,
             second if self.this_hunt.unseen().contains(&second) && cell.second.is_action() => {
                 self.options.idle_action_weight
             }
@@ -308,6 +326,20 @@ mod tests {
         let mut all = seen();
         all.add(outline);
         assert_eq!(all.unseen(), ["catch-up", "election", "install", "many-writes", "recovery"]);
+    }
+
+    #[test]
+    fn pages_are_torn_at_the_sync_of_the_file_that_an_action_writes_most() {
+        let (layout, mut seen) = (layout(), seen());
+        let torn = |seen: &Ledger| {
+            let cells = layout.cells(seen, OPTIONS).into_iter().filter(|cell| cell.second.id == TORN_WRITES);
+            Vec::from_iter(cells.flat_map(|cell| cell.points).cloned())
+        };
+        assert_eq!(torn(&seen), [""; 0]);
+        let checkpoint =
+            ["sync log", "sync .", "write state", "write table", "write table", "sync state", "sync table"];
+        seen.note_points("compact", checkpoint.map(str::to_owned));
+        assert_eq!(torn(&seen), ["sync table"; 2]);
     }
 
     #[test]

@@ -18,6 +18,8 @@ const NOTHING: &str = "nothing";
 pub(crate) const MANY_WRITES: &str = "many-writes";
 pub const INSTALL: &str = "install";
 pub(crate) const RECOVERY: &str = "recovery";
+/// The column in which the power fails during a sync, and tears each unsynced page.
+pub(crate) const TORN_WRITES: &str = "torn-writes";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
@@ -74,7 +76,7 @@ impl Event {
         const WITH_PEERS: &[Role] = &[Leader, Follower, Unknown];
         const KNOWN: &[Role] = &[Leader, Follower];
         const LAGGING: &[Role] = &[Follower, Unknown];
-        let rows: [(&str, &str, &[Role], &[Role]); 10] = [
+        let rows: [(&str, &str, &[Role], &[Role]); 11] = [
             (CALLS, "", ANY, ANY),
             (MANY_WRITES, "", ANY, &[]),
             ("election", "", &[Follower], KNOWN),
@@ -85,6 +87,7 @@ impl Event {
             ("peer-loss", "", &[], WITH_PEERS),
             ("reset", "", &[], WITH_PEERS),
             ("transfer", "", &[], KNOWN),
+            (TORN_WRITES, "", &[], ANY),
             // No call is held in this column. The node crashes at the operations instead.
             (CRASH_AT, "", &[], ANY),
         ];
@@ -117,6 +120,8 @@ impl Event {
         match self.id.as_str() {
             // The episodes with single crash points reach the other activities, and much more cheaply.
             CRASH_AT => activity.is_action() || activity.needs_absence(),
+            // Rounds tear the writes of ordinary calls.
+            TORN_WRITES => activity.is_action(),
             _ => !self.needs_absence() || activity.is_action(),
         }
     }

@@ -4,11 +4,10 @@
 //! the error is still a defect. Invariant: no verdict depends on this, because the node was allowed to exit.
 
 use rundir::exits::{ExitBasis, ExitExcuse, NodeExit};
-use rundir::{Nanos, RunRecord};
+use rundir::{Nanos, RunRecord, stack};
 
 use super::traces::{PANIC, Trace};
 use super::{ExceptionKind, LoggedException, ordinary, short};
-use crate::stack;
 
 /// No program sends itself these signals in order to exit. SIGBUS is how a failed read of a mapped file arrives.
 const SIGNALS: [&str; 2] = ["SIGSEGV", "SIGFPE"];

@@ -1,6 +1,6 @@
 //! Finds the stack traces of Java, Python, Go, Rust, JavaScript, .NET and Erlang in a log. Pure. `stack` reads their frames.
 
-use crate::stack;
+use rundir::stack;
 
 /// The line with the type of an exception is at most this far above its first frame, because a message may have several lines.
 const MESSAGE_LINES_MAX: usize = 6;

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use checker::history::{Operation, visible};
+use rundir::application::RetryCounts;
 use rundir::plan::Plan;
 use rundir::{FaultOutcome, FaultSpan, Nanos};
 
@@ -51,11 +52,24 @@ pub(crate) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised
     if let Some(Skipped { fault, why, .. }) = exercised.skipped.iter().find(could_never) {
         return Some(format!("`{fault}` could never be installed: {}", visible(why)));
     }
+    if plan.demands.answered_retry && record.retries.is_none_or(|retries| retries.answered == 0) {
+        return Some(why_no_retry(record.retries));
+    }
     (plan.demands.leader_change && exercised.leader_changes == Some(0)).then(|| {
         "the suite takes the leader out, and no other node ever took over. If your store needs longer for that, state \
          `failover:` in its file"
             .to_owned()
     })
+}
+
+fn why_no_retry(retries: Option<RetryCounts>) -> String {
+    match retries {
+        None => "no call of this workload has an id, so none was retried. Put `{request-id}` into the requests of updates, or list \
+                 them under `request-ids` for a client program"
+            .to_owned(),
+        Some(RetryCounts { calls: 0, .. }) => "no update had an unknown outcome, so none was retried".to_owned(),
+        Some(_) => "the store answered no retry. It must answer a repeated request with the result of the first one".to_owned(),
+    }
 }
 
 /// A remark on the kinds of fault that the suite names, and that this run has not installed.

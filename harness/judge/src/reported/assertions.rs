@@ -187,15 +187,11 @@ impl Assertions {
                 "fails its assertion \"{message}\"{place}{}",
                 &details[..details.floor_char_boundary(DETAILS_MAX)]
             );
-            self.failed.push((
-                message,
-                Evidence::period(
-                    0,
-                    None,
-                    if node == LOAD { Actor::other("the load") } else { Actor::node(node) },
-                    visible(&what).to_string(),
-                ),
-            ));
+            let actor = if node == LOAD { Actor::other("the load") } else { Actor::node(node) };
+            let failed = (message, Evidence::period(0, None, actor, visible(&what).to_string()));
+            if !self.failed.contains(&failed) {
+                self.failed.push(failed);
+            }
         }
     }
 

@@ -10,9 +10,6 @@ use script::eval::stored;
 use serde::{Deserialize, Deserializer};
 use serde_json::Value as Json;
 
-/// The first process of guests, apart from those of clients and steps.
-const PROCESSES_FROM: u64 = 2_000_000;
-
 #[derive(Debug, Deserialize)]
 pub(crate) struct Invoked {
     f: String,
@@ -76,7 +73,7 @@ impl Calls {
             Some(idle) => idle,
             None => {
                 self.processes += 1;
-                ProcessId(PROCESSES_FROM + self.processes)
+                ProcessId(rundir::GUEST_PROCESSES.start + self.processes)
             }
         };
         self.begun += 1;

@@ -1,6 +1,6 @@
 //! The few lines that say why a node has crashed: its crash message, and the frames or lines next to it.
 
-use judge::stack::{self, Frame, Owner};
+use rundir::stack::{self, Frame, Owner};
 use rundir::{ExitRecord, crash_message};
 
 use super::message;

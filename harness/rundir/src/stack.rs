@@ -1,6 +1,6 @@
 //! The stack traces of Python, Go, Rust, Java, JavaScript, .NET and C, and which of their frames are the store's own code.
 //!
-//! Invariant: this is only for people. The id of a finding is made from `rundir::crash_message`, which does not use this file.
+//! Invariant: this is only for people. The id of a finding is made from `crash_message`, which does not use this file.
 
 use std::fmt;
 
@@ -61,7 +61,7 @@ pub fn of_crash(lines: &[&str], message: usize) -> Vec<Frame> {
 
 /// The innermost function of the trace of this message, or its file if the trace names no function. A frame of the standard library
 /// counts only if there is no other.
-pub(crate) fn top_function(lines: &[&str], message: usize) -> Option<String> {
+pub fn top_function(lines: &[&str], message: usize) -> Option<String> {
     let top = of_crash(lines, message)
         .into_iter()
         .next()
