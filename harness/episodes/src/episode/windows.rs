@@ -44,7 +44,8 @@ impl Draft<'_> {
             events.push(Event::action("take-snapshot", "take-snapshot: { target: $node }".to_owned()));
         }
         events.retain_mut(|event| {
-            let steps = self.expand_round(&format!("{}; {}", event.before, event.start), "neighbour", "");
+            let steps =
+                self.expand_round(&format!("{}; {}", event.before, event.start), roles[0].target(), "");
             event.faults.extend(faults(steps.as_deref().unwrap_or_default()).map(|used| used.fault.clone()));
             steps.is_some()
                 && (![INSTALL, MANY_WRITES].contains(&event.id.as_str()) || is_audited(self.subject))
@@ -203,6 +204,14 @@ mod tests {
     use crate::overlaps::ledger::Ledger;
     use crate::situations::choice::Offer;
     use crate::subject::Subject;
+
+    #[test]
+    fn a_store_of_one_node_has_rows_for_its_actions_and_its_recovery() {
+        let mut etcd = Subject::from_store("etcd-gateway", &[], &suite::vocabulary()).unwrap();
+        etcd.bases.iter_mut().for_each(|base| base.system.nodes = 1);
+        let outline = Offer::new(&etcd).overlaps.outline(&Ledger::default(), &SearchOptions::TUNED.overlaps);
+        assert!(["compact", "recovery"].iter().all(|id| outline.unseen().contains(id)), "{outline:?}");
+    }
 
     #[test]
     fn a_store_takes_every_look_and_window_of_its_table_under_quiet_and_busy_loads() {
