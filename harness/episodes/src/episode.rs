@@ -396,8 +396,8 @@ impl<'a> Draft<'a> {
         let op_timeout_ns = self.failovers(timeout_failovers).max(least_ns.saturating_mul(speed.into()));
         self.suite.quiesce_ns =
             self.suite.quiesce_ns.max(op_timeout_ns).max(self.failovers(self.options.recovery_failovers_min));
-        // The measured failover time is the control.
-        self.suite.is_quiesce_guessed = false;
+        // A measured failover time is the control. An assumed one says nothing about how long a recovery may take.
+        self.suite.is_quiesce_guessed &= !self.subject.fails_over;
         self.suite.workload.op_timeout_ns = op_timeout_ns;
         profile::vary(&mut self.suite.system, &self.subject.profile, op_timeout_ns, &mut self.random);
         if leases::has_leases(&self.suite) {

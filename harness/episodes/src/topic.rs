@@ -379,6 +379,15 @@ mod tests {
     }
 
     #[test]
+    fn only_a_measured_failover_turns_the_default_time_for_a_recovery_into_a_limit() {
+        let mut etcd = subject("etcd-gateway");
+        etcd.bases.iter_mut().for_each(|base| base.is_quiesce_guessed = true);
+        let is_guessed =
+            |fails_over| drawn(&Subject { fails_over, ..etcd.clone() }, "patterns", 1).is_quiesce_guessed;
+        assert_eq!([false, true].map(is_guessed), [true, false]);
+    }
+
+    #[test]
     fn a_leader_is_paused_for_longer_than_the_ttl_of_its_leases() {
         let etcd = Subject { fails_over: true, ..subject("etcd-gateway") };
         let topic = Some(EpisodeTopic::named("paused-leader"));
