@@ -1,4 +1,4 @@
-# The columns of docs/evidence/real-stores.md. `make-table` replaces PROGRAMS by the folder in which it has installed the stores.
+# The columns of real-stores/profile.md. `make-table` replaces PROGRAMS by the folder in which it has installed the stores.
 # It also lists the title of each column. about.md has the source of each setting, and the settings that all columns of a store share.
 title: { en: How real stores differ, zh: 真实存储的差异 }
 outage-limit: 10s

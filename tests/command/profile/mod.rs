@@ -82,7 +82,7 @@ fn the_table_of_real_stores_is_printed_from_its_saved_profile_and_every_unsafe_c
         let words: Vec<&str> = line.split(' ').chain([format]).collect();
         finish(raftcheck(&words).current_dir(root.join("real-stores/table"))).exits(0)
     };
-    let page = fs::read_to_string(root.join("docs/evidence/real-stores.md")).unwrap();
+    let page = fs::read_to_string(root.join("real-stores/profile.md")).unwrap();
     let intro = fs::read_to_string(root.join("real-stores/table/intro.md")).unwrap();
     let page = page.replacen(&format!("{intro}\n"), "", 1);
     assert!(

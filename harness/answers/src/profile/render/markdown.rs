@@ -2,7 +2,7 @@
 
 use report::document::{Document, Text};
 use report::html::grid::address;
-use suite::localized;
+use suite::{Language, localized};
 
 use super::folded::{Entry, PageColumn};
 use super::summary::Statement;
@@ -19,11 +19,10 @@ impl Table {
         }
         if !self.summary.lines.is_empty() {
             page.heading(2, words::summary_heading(language));
-            let rows = self
-                .summary
-                .lines
-                .iter()
-                .map(|line| [&line.store].into_iter().chain(&line.statements).map(statement).collect());
+            let rows = self.summary.lines.iter().map(|line| {
+                let statements = [&line.store].into_iter().chain(&line.statements);
+                statements.map(|one| statement(one, language)).collect()
+            });
             page.table(self.summary.headings.iter().map(Text::from).collect(), rows.collect());
             page.paragraph(&self.summary.caption);
         }
@@ -89,9 +88,13 @@ fn column_heading(column: &PageColumn) -> Text {
     Text::Lines([Text::from(&column.title)].into_iter().chain(column.lines.iter().map(Text::small)).collect())
 }
 
-fn statement(statement: &Statement) -> Text {
+fn statement(statement: &Statement, language: Language) -> Text {
     let text = if statement.is_harm { Text::strong(&statement.text) } else { Text::from(&statement.text) };
-    Text::Lines(vec![text, Text::small(&statement.detail)])
+    let detail = &statement.detail;
+    if detail.is_empty() {
+        return text;
+    }
+    Text::Joined(vec![text, localized!(language, "（{detail}）", " ({detail})").into()])
 }
 
 fn footnote(note: &Footnote) -> Text {

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use checker::properties::Harm;
+use checker::verdict::counted;
 use suite::scenario::FaultModel;
 use suite::{Language, localized};
 
@@ -84,16 +85,16 @@ impl Summary {
 fn caption(profile: &Profile, has_outside: bool, language: Language) -> String {
     let mut text = localized!(
         language,
-        "计数的单位是测试过的情形，“否”表示其中没有一种出现这种损害。故障切换是 leader 崩溃后无法写入的时间。",
-        "The counts are of the situations that were tested, and \"no\" means that none of them showed it. A failover is the time without \
-         writes after a crash of the leader."
+        "“否”表示测试过的情形都没有出现这种损害，hunt 仍可能找到它。故障切换是 leader 崩溃后无法写入的时间。",
+        "\"No\" means that no tested situation showed it, although a hunt may still find it. A failover is the time without writes after \
+         a crash of the leader."
     );
     if has_outside {
         text += &localized!(
             language,
-            "{OUTSIDE_MARK} 故障会损坏已落盘的数据或违反协议的其他前提，例如磁盘被清空。它们造成的损害只计入它们自己的那一列。",
-            " {OUTSIDE_MARK} faults, such as erased or corrupted data, are beyond what consensus promises to survive. Their harm counts only in \
-             their own column."
+            "共识协议不承诺能承受超出故障模型（{OUTSIDE_MARK}）的故障，例如数据被清空或损坏，所以它们造成的损害单独统计。",
+            " Consensus does not promise to survive faults outside the fault model ({OUTSIDE_MARK}), such as erased or corrupted data, so their \
+             harm is counted separately."
         );
     }
     text.extend(words::runs_of_cells(profile, language));
@@ -101,11 +102,22 @@ fn caption(profile: &Profile, has_outside: bool, language: Language) -> String {
 }
 
 fn yes_or_no(count: usize, language: Language) -> Statement {
+    let situations = counted(count as u64, "situations");
     let text = match count {
         0 => localized!(language, "否", "no"),
-        _ => localized!(language, "是，{count} 种", "yes, in {count}"),
+        _ => localized!(language, "是，{count} 种情形", "yes, in {situations}"),
     };
     Statement { text, detail: String::new(), is_harm: count > 0 }
+}
+
+/// No store promises to survive these faults, so their harm is not highlighted.
+fn harm_outside(count: usize, language: Language) -> Statement {
+    let situations = counted(count as u64, "situations");
+    let text = match count {
+        0 => localized!(language, "数据完好", "data kept"),
+        _ => localized!(language, "{count} 种情形下数据受损", "data harmed in {situations}"),
+    };
+    Statement { text, ..Statement::default() }
 }
 
 fn tested(column: &Column, language: Language) -> Statement {
@@ -122,9 +134,7 @@ impl Question {
         match self {
             Question::Loss => localized!(language, "丢数据", "loses data"),
             Question::StaleReads => localized!(language, "读到旧值", "reads stale"),
-            Question::AnyHarm => {
-                localized!(language, "{OUTSIDE_MARK} 故障的损害", "harm by {OUTSIDE_MARK} faults")
-            }
+            Question::AnyHarm => localized!(language, "超出故障模型", "outside the fault model"),
         }
     }
 
@@ -178,8 +188,7 @@ impl Question {
         } else if tested.is_empty() {
             statement.text = AnswerVerdict::NotTested.word(language).to_owned();
         } else if is_outside {
-            // No store promises to survive these.
-            return Statement { is_harm: false, ..statement };
+            return harm_outside(harmed.len(), language);
         } else if !harmed.is_empty() {
             details.push(named_faults(&harmed, language));
         }

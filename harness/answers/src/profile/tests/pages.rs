@@ -73,17 +73,17 @@ fn answer_at<'a>(profile: &'a mut Profile, column: usize, id: &str) -> &'a mut A
 fn a_summary_counts_a_loss_that_other_columns_were_not_tested_for() {
     let mut profile = only(&["Oak, defaults", "Elm, defaults"]);
     profile.columns[0].cells.remove("power-loss-whole-rack/all");
-    assert!(summary_of(&profile, "Elm").contains("| **yes, in 4**"));
+    assert!(summary_of(&profile, "Elm").contains("| **yes, in 4 situations**"));
 }
 
 #[test]
 fn any_violation_by_a_fault_outside_the_fault_model_counts_only_in_its_own_column() {
     let mut profile = only(&["Elm, defaults"]);
     profile.columns[0].cells.retain(|id, _| id == "lock-fencing/holder");
-    assert!(summary_of(&profile, "Elm").contains("**yes, in 1**"));
+    assert!(summary_of(&profile, "Elm").contains("**yes, in 1 situation**"));
     profile.rows.iter_mut().for_each(|row| row.fault_model = suite::scenario::FaultModel::Outside);
     let line = summary_of(&profile, "Elm");
-    assert!(line.contains("| yes, in 1 |") && !line.contains("**"), "{line}");
+    assert!(line.contains("| data harmed in 1 situation |") && !line.contains("**"), "{line}");
 }
 
 #[test]
