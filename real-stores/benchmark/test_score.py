@@ -310,18 +310,22 @@ class TrackRecord(unittest.TestCase):
         written = self.part(after, "current versions")
         self.assertIn("* kv-2: `lost` (wrong-answer; no fault)", (work / "current.md").read_text().splitlines())
         self.assertNotIn("### Not traced", written)
-        self.assertEqual(after.replace(written, self.part(before, "current versions")), before)
+        self.assertTrue(written.startswith("| store | bug | report |"))
+        self.assertEqual(after.replace(written, self.part(before, "current versions"), 1), before)
 
     def test_the_page_agrees_with_the_catalogue_and_with_its_totals(self) -> None:
         bugs = {bug.what: bug for bug in known_bugs.load().bugs}
         for name in ["current", "old"]:
             whole = (STORES / f"benchmark/scores/{name}.md").read_text().replace("](../../", "](../../real-stores/")
-            self.assertTrue(whole.startswith(self.part(PAGE.read_text(), f"{name} versions")))
             lines = whole.partition("### Shares")[0].splitlines()
             _, *rows = [line.strip("| ").split(" | ") for line in lines if line.startswith("| ")]
             shown = [bugs[row[1]] for row in rows]
             self.assertEqual([row[-1] for row in rows], [report(bug) for bug in shown])
             real = [bug for bug in shown if not bug.by_design]
+            if name == "current":
+                listed = [line.strip("| ").split(" | ") for line in self.part(PAGE.read_text(), "current versions").splitlines()[2:]]
+                expected = [[bug.what, report(bug).removeprefix("no report known, ")] for bug in real]
+                self.assertEqual([row[1:] for row in listed], expected)
             self.assertTrue(any(line.startswith(f"* Bugs found that are not by design: {len(real)} of") for line in lines))
             # The totals of release 0.3.0 have this count in one line.
             counts = re.findall(r"(?:With an upstream report|Reported by others[^:]*): (\d+)", "\n".join(lines))
