@@ -12,6 +12,14 @@ procedures:
       - fault: { action: { name: backup, target: L } }
         label: backup
       - heal: backup
+  # A snapshot or a checkpoint replaces the files that a plain copy is reading.
+  flush:
+    steps:
+      - snapshot: { node: L, expect: any }
+        optional: true
+      - checkpoint: L
+        optional: true
+      - wait: 50ms
   restore:
     steps:
       - fault: { restore-backup: {} }
@@ -54,6 +62,7 @@ matrix:
       hits: all
       majority: lost
       brief: true
+    workload: { kind: register, mix: { read: 5, write: 4, delete: 1 } }
     steps:
       - put: { at: L, key: deleted, value: 1, client: writer }
       # A backup may combine the last snapshot with what came after it.
@@ -92,27 +101,25 @@ matrix:
       - call: restore
   - cell: slow-copy
     situation:
-      en: The backup takes long, as that of a large database does, and the node takes snapshots or checkpoints meanwhile
-      zh: 备份像大型数据库的备份那样耗时，其间节点在生成快照或检查点
+      en: The disk is slow during the backup, and the node is told to take snapshots or checkpoints meanwhile
+      zh: 备份期间磁盘变慢，同时要求节点生成快照或检查点
       hits: all
       majority: lost
       brief: true
     workload: { rate: 400/s, op-timeout: 3s }
     steps:
-      - fault: { disk-slow: { target: L, sync: 0ms, read: 3ms, limit: none } }
+      - fault: { disk-slow: { target: L, sync: 1ms, read: 100ms, limit: none } }
         label: slow
+      - let: { Copying: 1 }
       - parallel:
           - - call: back-up
-          - - repeat: 10
-              do:
-                - wait: 200ms
-                - snapshot: { node: L, expect: any }
-                  optional: true
-                - repeat: 1
-                  optional: true
-                  do:
-                    - fault: { action: { name: checkpoint, target: L } }
-                      label: checkpoint
-                    - heal: checkpoint
-      - heal: slow
+            - let: { Copying: 0 }
+          - - repeat: 100
+              until: Copying = 0 or elapsed(slow) >= 3s
+              do: [call: flush]
+            # A store with many files would take minutes at that speed.
+            - heal: slow
+            - repeat: 100
+              until: Copying = 0
+              do: [call: flush]
       - call: restore

@@ -53,8 +53,8 @@ impl IsolationReport {
         let Judgement { plan, recorded, judged, .. } = judgement;
         let check = plan.suite.checks.iter().find(|used| used.check == ISOLATION)?;
         let Some(Param::Text(promised)) = check.settings.0.get("level") else { return None };
-        let (all, objects) =
-            Transactions::of(&recorded.history).ok().filter(|_| recorded.history_spent.is_none())?;
+        let history = recorded.calls_for(ISOLATION, &plan.suite);
+        let (all, objects) = Transactions::of(&history).ok().filter(|_| recorded.history_spent.is_none())?;
         let count = |fate| all.list.iter().filter(|transaction| transaction.fate == fate).count() as u64;
         let committed = Some(count(Fate::Committed)).filter(|committed| *committed > 0)?;
         let begun = Instant::now();

@@ -1,6 +1,6 @@
 //! What an answer has to say about the way in which its run went: the versions, and what was left untested.
 
-use judge::Judgement;
+use judge::{INVARIANTS, Item, Judgement, LOAD, Omission};
 use rundir::CRASH_AT;
 use stores::described::{DIGEST, LOCAL_READ};
 use suite::{Bilingual, localized};
@@ -16,6 +16,7 @@ pub(crate) fn of_run(judgement: &Judgement) -> Vec<Bilingual> {
             )
         })
     }));
+    notes.extend(judgement.judged.exercised.omissions.iter().filter_map(of_application));
     let Some(Bilingual { en, zh }) = judge::versions_of_nodes(&judgement.plan, record) else { return notes };
     notes.push(Bilingual { en: en + ".", zh: zh + "。" });
     if judgement.recorded.faults.spans.iter().any(|span| span.kind == CRASH_AT && span.had_no_effect()) {
@@ -29,6 +30,13 @@ pub(crate) fn of_run(judgement: &Judgement) -> Vec<Bilingual> {
     }
     notes.extend(uncalled_functions(judgement));
     notes
+}
+
+fn of_application(omission: &Omission) -> Option<Bilingual> {
+    let Item::PartOfCheck(check) = &omission.item else { return None };
+    [LOAD, INVARIANTS]
+        .contains(&check.as_str())
+        .then(|| Bilingual::new(|language| localized!(language, "注意：{omission}。", "Note: {omission}.")))
 }
 
 /// Each kind of data has its own format, which a version may change.

@@ -359,6 +359,11 @@ fn numbers(
         numbers.stale_reads = stale_ages.as_ref().map(|ages| ages.len() as u64);
         numbers.oldest_stale_read_ms = stale_ages.into_iter().flatten().max();
     }
+    // These counts leave out the calls of a load, so a zero would contradict a proof that is made of those.
+    if judgement.judged.checks.iter().any(Check::rests_on_guest) {
+        numbers.lost_writes = numbers.lost_writes.filter(|lost| *lost > 0);
+        numbers.stale_reads = numbers.stale_reads.filter(|stale| *stale > 0);
+    }
     for call in recorded.history.operations().filter(|call| times.span.contains(&call.invoked.time)) {
         numbers.calls += 1;
         numbers.unsuccessful_calls += u64::from(call.acknowledged().is_none());

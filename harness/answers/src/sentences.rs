@@ -36,7 +36,9 @@ impl Answer {
         {
             let service = self.known_service(numbers);
             // The proof of a lost commit has the number of all lost updates.
-            if self.isolation.is_none() || numbers.lost_writes.is_none_or(|lost| lost == 0) {
+            let may_show_loss =
+                numbers.lost_writes.map_or(self.verdict == AnswerVerdict::Unsafe, |lost| lost > 0);
+            if self.isolation.is_none() || !may_show_loss {
                 lines.push(join([losses(numbers, language), staleness(numbers, language)], language));
             }
             lines.push(self.frequencies(language));

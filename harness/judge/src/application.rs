@@ -18,6 +18,9 @@ use crate::{Check, INVARIANTS, Item, LOAD, Omission, expected, load_calls, viola
 /// The most characters of an answer in a proof.
 const SHOWN_MAX: usize = 160;
 
+/// The functions whose repetition shows only if another update comes in between, or never.
+const IDEMPOTENT: [&str; 3] = ["write", "delete", "add"];
+
 /// What the application adds to the verdict of a run.
 #[derive(Default)]
 pub(crate) struct JudgedApplication {
@@ -51,8 +54,15 @@ pub(crate) fn judge(plan: &Plan, recorded: &RecordedRun) -> JudgedApplication {
             counted(calls, "calls")
         ),
     }));
-    let Some(application) = &record.application else { return judged };
     let facts = plan.suite.system.facts();
+    let shows_repetition = |function: &&str| {
+        !IDEMPOTENT.contains(function) && facts.request_ids.iter().any(|with_id| with_id == function)
+    };
+    if record.retries.is_some() && !plan.suite.functions().iter().any(shows_repetition) {
+        let remark = "a write that is applied twice rarely shows. Give `append` or `increment` an id, and use its workload";
+        judged.remarks.push(remark.to_owned());
+    }
+    let Some(application) = &record.application else { return judged };
     let mut answers = 0;
     for invariant in facts.invariants() {
         let Some(seen) = application.invariants.get(&invariant.name) else { continue };

@@ -1,8 +1,10 @@
 //! What a part of a run has cost the clients, in numbers. The checks and the claims only say whether a bound was kept.
 
+use std::borrow::Cow;
 use std::ops::Range;
 use std::time::{Duration, Instant};
 
+use checker::history::Recording;
 use checker::history::{Key, Operation, Outcome};
 use checker::properties::{Anomalies, Deliveries, Run, count_anomalies_with, count_deliveries};
 use checker::verdict::Budget;
@@ -17,10 +19,15 @@ const COUNTING_TIMEOUT: Duration = Duration::from_secs(60);
 impl RecordedRun {
     /// The lost updates and the stale reads of the whole run. `None` if not all of the history could be examined.
     pub fn anomalies(&self, suite: &Suite) -> Option<Anomalies> {
-        let history = super::mixed::calls_for(checker::properties::names::LOST_COMMITS, suite, &self.history);
+        let history = self.calls_for(checker::properties::names::LOST_COMMITS, suite);
         self.count(|run, budget| {
             count_anomalies_with(&Run { history: &history, ..*run }, &suite.loss_settings(), budget).ok()
         })
+    }
+
+    /// The calls that a check judges, without those of a load or of other workloads.
+    pub fn calls_for(&self, check: &str, suite: &suite::Suite) -> Cow<'_, Recording> {
+        super::mixed::calls_for(check, suite, &self.history)
     }
 
     /// What became of the elements of all queues, likewise.

@@ -4,6 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use checker::properties::Harm;
+use checker::verdict::Actor;
 use checker::verdict::{Coverage, Verdict};
 use rundir::layout::RunDir;
 use rundir::{CallCounts, StepRecord};
@@ -174,6 +175,13 @@ impl Check {
 
     pub fn is_violated(&self) -> bool {
         matches!(self.verdict, Verdict::Violated(_))
+    }
+
+    /// Whether its proof has a call that a load or another guest has recorded.
+    pub fn rests_on_guest(&self) -> bool {
+        let Verdict::Violated(proof) = &self.verdict else { return false };
+        let is_guest = |actor: &Actor| matches!(actor, Actor::Client(caller) if rundir::GUEST_PROCESSES.contains(&caller.process.0));
+        proof.evidence.iter().any(|evidence| is_guest(&evidence.actor))
     }
 
     /// Whether it is a claim of the suite. A claim may be that nothing happens.

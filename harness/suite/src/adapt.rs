@@ -386,6 +386,13 @@ fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) 
     let YamlValue::Scalar(kind) = &given.iter().find(|entry| entry.key == "kind")?.value.value else {
         return None;
     };
+    // Nothing is deleted from a set or a list, so they cannot stand in for these calls.
+    if let Some(mix) = given.iter().find(|entry| entry.key == "mix").map(|entry| &entry.value)
+        && mix.entry("delete").is_some()
+        && mix.entries().iter().all(|function| has(&function.key.as_str()))
+    {
+        return None;
+    }
     // Sets, counters and logs show more of an eventually consistent store than registers and lists do.
     let is_eventual = store.facts.converges_ns.is_some();
     let is_judged = |workload: &WorkloadEntry| {

@@ -16,7 +16,6 @@ mod entries;
 mod etcd;
 mod fit;
 mod lacks;
-mod language;
 mod mixed;
 mod model;
 mod naming;
@@ -47,7 +46,6 @@ pub use entries::{
     RegistryEntry, RuleBook, RuleEntry, SystemEntry, Unit, Vocabulary, WorkloadEntry, WorseDirection,
 };
 pub use fit::takes_leader_out;
-pub use language::{Bilingual, Language};
 pub use model::{
     BoundComparison, CheckUse, DataPlace, Expect, FaultOrder, FaultPlan, FaultStep, FaultUse, RuleUse,
     SCRIPTED, SEED, Suite, SuiteFile, SystemUse, Threshold, WHEN, WorkloadUse, without_idle_heals,
@@ -60,6 +58,8 @@ pub use storefile::{
     NODES_MAX, read_store, read_store_file, reference as store_reference, shipped, store_schema,
 };
 pub use units::duration_text;
+pub use util::language::{Bilingual, Language};
+pub use util::localized;
 pub use writes::WritesStep;
 use yaml::{characters, diagnostics, encoding, fields, scalars, tree};
 

@@ -4,7 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::language::Bilingual;
+use crate::Bilingual;
 
 /// The question that a suite answers.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -7,6 +7,7 @@ pub mod exit;
 pub mod files;
 pub mod job_log;
 pub mod json_records;
+pub mod language;
 pub mod output_folder;
 pub mod printable;
 pub mod shell;

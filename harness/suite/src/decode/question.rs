@@ -1,8 +1,8 @@
 //! `question:` what the suite answers.
 
+use crate::Bilingual;
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::fields::{Fields, items, scalar};
-use crate::language::Bilingual;
 use crate::question::Question;
 use crate::tree::{MapEntry, YamlNode};
 

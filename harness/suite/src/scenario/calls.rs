@@ -75,6 +75,7 @@ impl StoreCalls<'_> {
             "get" => matches!(self.workload, "register" | "append"),
             "cas" => self.workload == "register" && facts.ops.contains(&"cas"),
             "delete" => self.workload == "register" && facts.ops.contains(&"delete"),
+            "checkpoint" => facts.actions().any(|action| action.name == verb),
             "snapshot" => facts.orders.contains(&OrderKind::Snapshot),
             _ => true,
         }

@@ -25,8 +25,8 @@ pub use outline::outline;
 pub(crate) use outline::{FAULT_MODELS, HITS, MAJORITIES, ROLES, SIZES, TOPICS, VERSIONS};
 pub use script::rule::NO_EFFECT;
 
+use crate::Bilingual;
 use crate::diagnostics::{Problems, StoreLack};
-use crate::language::Bilingual;
 use crate::model::Suite;
 
 /// The label of the step that begins the fault.

@@ -6,10 +6,10 @@ use super::{
     ClusterSize, FaultModel, Hits, Majority, Report, SECTION, Scenario, Situation, TargetRole, Topic,
     Versions, WORST_CASE, WorstCase,
 };
+use crate::Bilingual;
 use crate::decode::{both_languages, choice, one_of, possible};
 use crate::diagnostics::{Diagnostic, Diagnostics, Problems};
 use crate::fields::{Fields, scalar};
-use crate::language::Bilingual;
 use crate::tree::{self, YamlNode, YamlValue};
 use crate::{characters, encoding};
 

@@ -30,8 +30,8 @@ macro_rules! localized {
     };
     ($language:expr, $zh:expr, $en:expr $(,)?) => {
         match $language {
-            $crate::Language::Zh => $zh,
-            $crate::Language::En => $en,
+            $crate::language::Language::Zh => $zh,
+            $crate::language::Language::En => $en,
         }
     };
 }
