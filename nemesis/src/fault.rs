@@ -152,8 +152,8 @@ impl Requirements {
 }
 
 impl FaultKind {
-    /// Splits the reference page into its body and its last paragraph, which says how to see that the fault
-    /// took effect.
+    /// Splits the head of the file into the text for the reference and its last paragraph, which says how to see that
+    /// the fault took effect.
     pub fn page_and_proof(&self) -> (String, String) {
         let page = self.page();
         match page.rfind("\n\nYou see") {

@@ -21,14 +21,8 @@ use super::help;
 use super::reference;
 use super::setting_text::{default, form};
 
-const OLDER_NAMES: &str = "\
-Other names, which also work:
-  [TOPIC]
-          - systems: write stores";
-
 /// The arguments of `raftcheck list`.
 #[derive(Clone, Debug, clap::Args)]
-#[command(after_long_help = OLDER_NAMES)]
 pub(super) struct Args {
     /// The topic to list; an index of the topics if not given
     #[arg(value_enum)]
@@ -100,7 +94,7 @@ pub(super) fn schema(of_store: bool) -> Exit {
 
 fn markdown(topic: Option<Topic>, vocabulary: &Vocabulary) -> Result<String, Failure> {
     match topic {
-        Some(Topic::Faults) => Ok(reference::faults::page()),
+        Some(Topic::Faults) => Ok(reference::faults::page(vocabulary)),
         Some(Topic::Checks) => reference::checks::page(vocabulary),
         Some(Topic::StoreKeys) => Ok(suite::store_reference()),
         Some(Topic::Commands) => Ok(reference::commands::page()),

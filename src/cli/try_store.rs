@@ -31,7 +31,7 @@ pub(super) struct Args {
     /// How many nodes to start [default: `nodes` of the store file, or 3]
     #[arg(long, value_parser = clap::value_parser!(u16).range(1..=suite::NODES_MAX as i64))]
     nodes: Option<u16>,
-    /// Choose a setting of the store file
+    /// Replace a setting of the store (see `raftcheck list rules` for the bundled one)
     #[arg(long, value_name = "NAME=VALUE")]
     set: Vec<String>,
     /// Where the data and the logs of the nodes go

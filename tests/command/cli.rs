@@ -104,7 +104,7 @@ const GENERATED_PAGES: [(&str, &str, &str); 5] = [
     ("checks", "checks.md", "\n## NAME\n"),
     ("commands", "commands.md", "\n## NAME\n"),
     ("exit-codes", "exit-codes.md", "\n| NAME | "),
-    ("store-keys", "store-keys.md", "\n| `NAME` | "),
+    ("store-keys", "store-keys.md", "\n* `NAME`: "),
 ];
 
 /// `UPDATE=1` rewrites the pages.

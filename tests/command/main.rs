@@ -16,6 +16,7 @@ mod damaged_runs;
 mod default_store;
 mod designs;
 mod explain;
+mod explained;
 mod findings;
 mod front_door;
 mod histories;

@@ -41,7 +41,7 @@ pub(crate) const fn mix(words: &'static [&'static str], default: &'static str) -
         name: "mix",
         kind: SettingType::Weights(words),
         default: Some(default),
-        doc: "How often each function is called, relative to the others.",
+        doc: "How often each function is called, relative to the others. A function that is not listed is not called.",
     }
 }
 

@@ -32,7 +32,7 @@ keys! {
     /// The keys of an invariant, apart from those of its request.
     pub(crate) fn invariant_keys;
 
-    /// Whether it holds for every answer, or only once the cluster has recovered. With `equal`, all nodes must then give the same answer.
+    /// When it must hold. With `equal`, all nodes must give the same answer after the recovery.
     const HOLDS: Key<Mode<Holds>> =
         key("holds", Mode(&[("always", Holds::Always), ("after-recovery", Holds::AfterRecovery), ("equal", Holds::Equal)]));
 

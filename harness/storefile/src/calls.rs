@@ -38,7 +38,8 @@ keys! {
     /// A program that speaks for the clients, instead of requests.
     const PROGRAM: Key<Command> = key("program", Command);
 
-    /// The functions of that program. The default is `read` and `write`. For a SQL client, it limits the default functions to these.
+    /// The functions of that program, by default `read` and `write`. With SQL, it selects among the built-in
+    /// functions.
     const CALLS: Key<Custom> = key("calls", Custom(|| some(words(&FUNCTIONS.map(|(name, _)| name)))));
 
     /// The functions for which that program gets [the id of each call](store-clients.md#clients-that-retry). Clients then retry them.
@@ -57,7 +58,7 @@ keys! {
     /// Whether the port speaks TLS, with the certificates of the run.
     const TLS: Key<Flag> = key("tls", Flag);
 
-    /// What a slow store can take. It holds for `try`, `hunt` and `--store`.
+    /// What a slow store can take in `try`, `hunt` and `--store`.
     const LIMITS: Key<Custom> = key("limits", Custom(|| object([limit_keys()])));
 }
 
@@ -65,7 +66,7 @@ keys! {
     /// The keys of `limits`.
     pub(crate) fn limit_keys;
 
-    /// The least time that a call gets.
+    /// The shortest timeout of a call.
     const OP_TIMEOUT: Key<Time> = key("op-timeout", Time);
 
     /// The most calls of all clients together, such as `20/s`.
@@ -74,7 +75,7 @@ keys! {
     /// The most clients.
     const CLIENTS: Key<Count> = key("clients", Count(1000));
 
-    /// The time that your client program gets to start. The default is 10 s.
+    /// How long your client program may take to start. The default is 10 s.
     const START: Key<Time> = key("start", Time);
 
     /// The largest value that `hunt` writes, such as `1MiB`. With 0, it writes only small numbers. By default

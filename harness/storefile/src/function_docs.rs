@@ -11,12 +11,12 @@ pub(crate) const FUNCTION_DOCS: [(&str, &str, &str); FUNCTIONS.len()] = [
     ),
     (
         "local-read",
-        "For the audit: reads {key} from the state of the node that is asked, however old that is.",
+        "For the audit: reads {key} from the node's own state, however old.",
         r#"{ get: "/kv/{key}?local=true", missing: 404 }"#,
     ),
     (
         "digest",
-        "For the audit: returns a hash of all data of the node that is asked. Equal replicas must have \
+        "For the audit: returns a hash of the node's data. Equal replicas must have \
          equal hashes, and replicas must become equal without a read.",
         "{ get: /digest, value: /hash }",
     ),

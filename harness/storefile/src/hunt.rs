@@ -17,7 +17,7 @@ keys! {
     /// The keys of `hunt`.
     pub(crate) fn hunt_keys;
 
-    /// Further numbers of nodes with which the store keeps all its promises, such as `[1, 5]`.
+    /// Further cluster sizes that the store supports, such as `[1, 5]`.
     const NODES: Key<Custom> = key("nodes", Custom(|| some(text())));
 
     /// With `strict`, some power failures lose each file name whose directory was not synced, as POSIX

@@ -81,8 +81,8 @@ pub(crate) struct KeyDoc {
     pub(crate) name: &'static str,
     /// Making a schema is slow, and the readers of roles and repairs ask only for names.
     shape: Rc<dyn Fn() -> Value>,
-    meaning: String,
-    default: Option<&'static str>,
+    pub(crate) meaning: String,
+    pub(crate) default: Option<&'static str>,
 }
 
 impl KeyDoc {

@@ -26,15 +26,15 @@ keys! {
     /// The command of a node. The server must stay in the foreground, and listen at {address}.
     const START: Key<Custom> = key("start", Custom(start_shape));
 
-    /// How a node is stopped gracefully: a signal, or a request or command that is written like an action. The default is the
-    /// `STOPSIGNAL` of its image, or else SIGTERM to all of its processes.
+    /// The signal or action that stops a node gracefully. The default is its image's `STOPSIGNAL`, or else SIGTERM to
+    /// all its processes.
     const STOP: Key<Custom> = key("stop", Custom(stop::shape));
 
     /// Several programs of a node, by name, instead of `start`.
     const SERVICES: Key<Custom> =
         key("services", Custom(|| map(either(command(), object([service_keys()])))));
 
-    /// A container image that the node runs from: a file of `docker save`, or an OCI layout.
+    /// The node's container image: a file of `docker save`, or an OCI layout.
     const IMAGE: Key<Custom> = key("image", Custom(|| either(text(), object([image_keys()]))));
 
     /// Files in {data}, written before each start. Write `{ once: TEXT }` if the store changes the file.
@@ -43,8 +43,7 @@ keys! {
     /// Environment variables of a node.
     const ENVIRONMENT: Key<Custom> = key("environment", Custom(|| map(text())));
 
-    /// Say `ordinary` if the server refuses root. It then has user id 1000. This needs `unshare` of
-    /// util-linux.
+    /// `ordinary` gives a server that refuses root the user id 1000. It needs `unshare` of util-linux.
     const USER: Key<Mode<bool>> = key("user", Mode(&[("root", false), ("ordinary", true)]));
 }
 
@@ -52,15 +51,14 @@ keys! {
     /// The keys about what a node is asked. Only the roles that clients call inherit them.
     pub(crate) fn question_keys;
 
-    /// A request that succeeds when a node serves. Without it, a node is ready when its port takes
-    /// connections.
+    /// A request that succeeds when a node serves. By default, an open port is enough.
     const READY: Key<Custom> = key("ready", Custom(requests::probe_shape));
 
-    /// A request, and the text that the answer of a leader has.
+    /// A request, and the text by which its answer shows a leader.
     const LEADER: Key<Custom> = key("leader", Custom(requests::probe_shape));
 
-    /// A request that makes a new cluster usable. It is sent when all nodes are `ready`, or when waiting for
-    /// that has failed, and is repeated until it succeeds. `client` asks your client program.
+    /// A request that makes a new cluster usable. It follows the wait for `ready`, and is repeated until it succeeds.
+    /// `client` asks your client program.
     const PREPARE: Key<Custom> =
         key("prepare", Custom(|| either(shape::words(&["client"]), requests::probe_shape())));
 
@@ -78,8 +76,7 @@ keys! {
     /// What an operator can ask of the store, by name.
     const ACTIONS: Key<Custom> = key("actions", Custom(|| map(operator::action_shape(Vec::new()))));
 
-    /// What an operator does if the cluster stays down, as after all nodes were down, or for one node after its restart or
-    /// after it was deposed. Several such steps are a list, and each has `after` then.
+    /// What an operator does if the cluster or one node stays down. In a list of repairs, each needs `after`.
     const REPAIR: Key<Custom> = key("repair", Custom(|| some(operator::action_shape(repair::repair_keys()))));
 
     /// A command of your own that runs beside the faults, such as `pgbench`.
@@ -88,7 +85,7 @@ keys! {
     /// Requests with their expected answers, by name. Every run checks them.
     const INVARIANTS: Key<Custom> = key("invariants", Custom(application::invariants_shape));
 
-    /// Requests for which steps can wait with `holds(NODE, NAME)`. They are written like invariants, without `holds`.
+    /// Invariants without `holds`, for which steps can wait with `holds(NODE, NAME)`.
     const CONDITIONS: Key<Custom> = key("conditions", Custom(application::invariants_shape));
 
     /// The files in which a node keeps its log, its vote and its snapshots.
@@ -105,7 +102,7 @@ keys! {
     /// The command at every other start.
     const AGAIN: Key<Command> = key("again", Command);
 
-    /// The command of a node that was added to a running cluster, at each of its starts.
+    /// The command at every start of a node that was added later.
     const JOIN: Key<Command> = key("join", Command);
 }
 
@@ -116,7 +113,7 @@ keys! {
     /// The command of the service, written like `start` of a node.
     const SERVICE_START: Key<Custom> = key("start", Custom(start_shape));
 
-    /// What happens when it exits. With `never`, the node goes down with it.
+    /// When it is restarted. With `never`, the node goes down with it.
     const RESTART: Key<Mode<Restart>> =
         key("restart", Mode(&[
             ("never", Restart::Never),
@@ -124,7 +121,7 @@ keys! {
             ("always", Restart::Always),
         ]));
 
-    /// Whether the processes that it has left behind are ended before it is restarted, as under systemd. By default, they keep running.
+    /// With `true`, its remaining processes are killed before a restart, as under systemd.
     const KILL_CHILDREN: Key<Flag> = key("kill-children", Flag);
 
     /// Environment variables of this service only.

@@ -40,8 +40,7 @@ keys! {
     /// Several requests, instead of one.
     const DO: Key<Custom> = key("do", Custom(steps_shape));
 
-    /// The node that is asked. Transfers and changes of members go to the leader by default, all others to
-    /// the target.
+    /// The node that is asked: by default the leader for transfers and membership changes, and otherwise the target.
     pub(crate) const AT: Key<Choice<Asked>> =
         key("at", Choice(&[("leader", Asked::Leader), ("target", Asked::Target)]));
 
@@ -51,11 +50,11 @@ keys! {
     /// How long the action may take, with `done`.
     pub(crate) const WITHIN: Key<Time> = key("within", Time).or("5s");
 
-    /// For an action of your own: its target, unless a suite names another one.
+    /// For an action of your own: its default target.
     pub(crate) const TARGET: Key<Mode<&str>> =
         key("target", Mode(&[("any", "any"), ("leader", "leader"), ("follower", "follower")]));
 
-    /// For an action of your own: the requests that take it back when its fault ends.
+    /// For an action of your own: the requests that end its fault.
     pub(crate) const UNDO: Key<Custom> = key("undo", Custom(steps_shape));
 
     /// For `restore`: whether it goes to each empty node before that starts. By default, it goes to the leader of the new cluster.

@@ -10,26 +10,16 @@ use super::{
 
 const HEAD: &str = "# The keys of a store file
 
-`raftcheck list store-keys --markdown` writes this page. [Your own store](../start/your-store.md) is the guide. Only `name`, `client` and a command
-for the nodes are required. `raftcheck schema --store` prints a JSON schema for your editor.
-";
+<!-- Written by `raftcheck list store-keys --markdown` from `harness/storefile/src/`. -->
 
-/// The page begins with these.
-const FIRST_KEYS: [&str; 10] =
-    ["name", "start", "members", "client", "nodes", "ready", "leader", "startup", "settings", "version"];
+[Your own store](../start/your-store.md) is the guide. Only `name`, `client` and a command for the nodes are required, and most stores add only `members`, `nodes`, `ready`,
+`leader`, `startup`, `settings` and `version`. Among values, the default is bold. `raftcheck schema --store` prints a JSON schema for your editor.
+";
 
 /// The keys of one map.
 type Keys = fn() -> Vec<KeyDoc>;
 
-fn first_keys() -> Vec<KeyDoc> {
-    let mut keys = Vec::from_iter(store::store_keys().into_iter().chain(node::node_keys()));
-    keys.retain(|key| FIRST_KEYS.contains(&key.name));
-    keys.sort_by_key(|key| FIRST_KEYS.iter().position(|name| *name == key.name));
-    keys
-}
-
-const SECTIONS: [(&str, &str, Keys); 30] = [
-    ("The first ten keys", "Most stores need no others. The sections below have all keys.", first_keys),
+const SECTIONS: [(&str, &str, Keys); 29] = [
     ("The store", "", store::store_keys),
     ("`hunt`", "See [other clusters](hunts.md#other-clusters).", hunt::hunt_keys),
     ("`upgrade`", "See [versions](store-clusters.md#versions).", upgrade::upgrade_keys),
@@ -46,7 +36,7 @@ const SECTIONS: [(&str, &str, Keys); 30] = [
     ("A list", "", names::list_keys),
     (
         "A request",
-        "It has one of the methods, or `resp`, `sql`, `line`, `run` or `call`.",
+        "It has one HTTP method, or `resp`, `sql`, `line`, `run` or `call`.",
         requests::request_keys,
     ),
     ("`ready`, `leader`, `prepare` and `done`", "Each is a request with these keys.", requests::probe_keys),
@@ -94,9 +84,7 @@ const SECTIONS: [(&str, &str, Keys); 30] = [
     ("`limits`", "", calls::limit_keys),
     (
         "Functions",
-        "Each is one request or a list of them, over HTTP, SQL or the Redis protocol, and all but `digest` can \
-         use `{key}`. Describe only the functions that your store has. [Workloads](workloads.md) says which \
-         of them each workload calls.",
+        "Each is one request or a list of them. Describe only those that your [workloads](workloads.md) call.",
         calls::function_keys,
     ),
     ("A request of a call", "It is a request with these keys.", steps::step_keys),
@@ -107,23 +95,33 @@ pub fn reference() -> String {
     let mut page = HEAD.to_owned();
     for (title, about, keys) in SECTIONS {
         let about = if about.is_empty() { String::new() } else { format!("{about}\n\n") };
-        page += &format!("\n## {title}\n\n{about}| key | meaning |\n|---|---|\n");
-        page.extend(keys().iter().map(row));
+        page += &format!("\n## {title}\n\n{about}");
+        page.extend(keys().chunk_by(|one, other| meaning(one) == meaning(other)).map(item));
     }
     page
 }
 
-fn row(key: &KeyDoc) -> String {
-    let (name, mut meaning) = (key.name, key.description());
-    for found in placeholders(&meaning.clone()).collect::<Vec<_>>().into_iter().rev() {
-        let is_in_code = meaning[..found.range.start].matches('`').count() % 2 == 1;
+/// One item of the list for keys that have the same meaning.
+fn item(keys: &[KeyDoc]) -> String {
+    let names: Vec<&str> = keys.iter().map(|key| key.name).collect();
+    format!("* `{}`: {}\n", names.join("`, `"), keys.first().map(meaning).unwrap_or_default())
+}
+
+fn meaning(key: &KeyDoc) -> String {
+    let shape = key.shape();
+    let value = |word| if key.default == Some(word) { format!("**`{word}`**") } else { format!("`{word}`") };
+    let words = shape["enum"].as_array().into_iter().flatten().filter_map(|word| word.as_str());
+    let values: Vec<String> = words.map(value).collect();
+    let mut text = if values.is_empty() {
+        key.description()
+    } else {
+        format!("{} Values: {}.", key.meaning, values.join(", "))
+    };
+    for found in placeholders(&text.clone()).collect::<Vec<_>>().into_iter().rev() {
+        let is_in_code = text[..found.range.start].matches('`').count() % 2 == 1;
         if !is_in_code {
-            meaning.replace_range(found.range, &format!("`{{{}}}`", found.name));
+            text.replace_range(found.range, &format!("`{{{}}}`", found.name));
         }
     }
-    let shape = key.shape();
-    let words: Vec<&str> =
-        shape["enum"].as_array().into_iter().flatten().filter_map(|word| word.as_str()).collect();
-    let values = if words.is_empty() { String::new() } else { format!(" Values: `{}`.", words.join("`, `")) };
-    format!("| `{name}` | {meaning}{values} |\n")
+    text
 }

@@ -29,12 +29,10 @@ keys! {
     /// Stops all nodes before the repair of the cluster, or the one node before its step.
     const STOP: Key<Choice<Scope>> = key("stop", Choice(&[("all", Scope::Cluster), ("node", Scope::Node)]));
 
-    /// A request to each node whose answer, or `value`, is a whole number. The repair goes to the node with
-    /// the highest one.
+    /// A request whose answer, or `value`, is a whole number. The node with the highest one gets the repair.
     const RANK: Key<Custom> = key("rank", Custom(|| object([request_keys(), rank_keys()])));
 
-    /// The command with which that node is started, this once. For a node with `services`, it is a map from
-    /// their names to commands.
+    /// The command that starts that node this once, or a map of commands for its `services`.
     const START: Key<Custom> = key("start", Custom(|| either(command(), map(command()))));
 }
 

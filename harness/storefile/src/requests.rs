@@ -29,14 +29,13 @@ keys! {
     /// A command in the Redis protocol.
     const RESP: Key<Command> = key("resp", Command);
 
-    /// One or more statements of SQL, for a client with a connection line. The answer is the rows of the last one that has any.
+    /// SQL statements, for a client with a connection line. The answer is the last rows returned.
     const SQL: Key<Template> = key("sql", Template);
 
-    /// A line over TCP. The answer is all that the node sends until it closes the connection.
+    /// A line over TCP. The answer ends when the node closes the connection.
     const LINE: Key<Template> = key("line", Template);
 
-    /// A command on this host. It must exit with 0, and its output is the answer. The calls of clients cannot
-    /// use it.
+    /// A command that prints the answer and exits with 0. Clients cannot use it.
     const RUN: Key<Command> = key("run", Command);
 
     /// A function of your client program. Only actions can use it.
@@ -45,7 +44,7 @@ keys! {
     /// Another port than that of the clients.
     const PORT: Key<Port> = key("port", Port);
 
-    /// Whether the request uses TLS. By default, it does so if `client` says that of its port.
+    /// Whether the request uses TLS. On the clients' port, the default is that of `client`.
     const TLS: Key<Flag> = key("tls", Flag);
 }
 

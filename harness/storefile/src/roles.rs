@@ -21,7 +21,7 @@ keys! {
     /// The keys that only a role has.
     pub(crate) fn role_keys;
 
-    /// How many nodes have this role. The last role gets all the rest, so it needs no number.
+    /// How many nodes have this role. The last role gets the rest.
     const NODES: Key<Count> = key("nodes", Count(NODES_MAX));
 
     /// The port for its requests. A role that clients call has their port by default.

@@ -25,10 +25,10 @@ keys! {
     /// The response matchers.
     pub(crate) fn matcher_keys;
 
-    /// The answers that prove the effect. By default, these are the successes of the protocol.
+    /// The answers that prove the effect, by default the protocol's successes.
     const OK: Key<Custom> = key("ok", Custom(matchers_shape));
 
-    /// The answers that say that there is no such key.
+    /// The answers that mean that the key is absent.
     const MISSING: Key<Custom> = key("missing", Custom(matchers_shape));
 
     /// The answers of a `cas` that found another value, and changed nothing.

@@ -25,22 +25,22 @@ keys! {
     /// The keys of `client` for SQL.
     pub(crate) fn sql_keys;
 
-    /// The connection line, such as `postgresql://test:secret@{address}:5432/test` or `mysql://test@{address}/test`. It gives the
-    /// port, and the functions for registers, lists, sets, counters, transactions and banks.
+    /// The connection line, such as `postgresql://test:secret@{address}:5432/test` or `mysql://test@{address}/test`.
+    /// It supplies the port, and the functions for registers, lists, sets, counters, transactions and banks.
     const SQL: Key<Custom> = key("sql", Custom(text));
 
-    /// The isolation level that transactions ask for: `read-uncommitted`, `read-committed`, `repeatable-read` or `serializable`, or
-    /// the placeholder of a setting with such values. The default is that of the server.
+    /// The isolation level that transactions ask for: `read-uncommitted`, `read-committed`, `repeatable-read` or
+    /// `serializable`, or a setting's placeholder. The default is the server's.
     const LEVEL: Key<Custom> = key("level", Custom(text));
 
-    /// Where a call runs that only reads: `primary`, which is the default, or `replica` for the client's own node. The placeholder of
-    /// a setting with these values also works.
+    /// Where read-only calls run: `primary` (the default), `replica` for the client's own node, or a setting's
+    /// placeholder.
     const READS: Key<Custom> = key("reads", Custom(text));
 
-    /// The statements with which a client begins each connection.
+    /// The statements that begin each connection.
     const SESSION: Key<Custom> = key("session", Custom(|| some(text())));
 
-    /// The statements with which a client begins each transaction.
+    /// The statements that begin each transaction.
     const EACH_TRANSACTION: Key<Custom> = key("each-transaction", Custom(|| some(text())));
 }
 

@@ -32,7 +32,7 @@ keys! {
     /// Placeholders for later requests, each with a pointer into this answer.
     const TAKE: Key<Custom> = key("take", Custom(|| map(text())));
 
-    /// The value that lets the call go on.
+    /// The value without which the call does not continue.
     const EQUALS: Key<Template> = key("equals", Template);
 
     /// The smallest number that is a success. A smaller one means unknown.
@@ -61,7 +61,7 @@ keys! {
     /// A pointer to the next value. The last page has none, an empty one, or the first one.
     const NEXT: Key<Pointer> = key("next", Pointer);
 
-    /// A pointer to a field that says whether more pages follow: `true` or `false`, or 1 or 0.
+    /// A pointer to a Boolean, or to 1 or 0, that says whether more pages follow.
     const MORE: Key<Pointer> = key("more", Pointer);
 }
 

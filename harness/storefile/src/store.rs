@@ -29,28 +29,27 @@ keys! {
     /// The name of the store in reports.
     const NAME: Key<Text> = key("name", Text);
 
-    /// With `true`, a command that names no store tests this one, if it runs in the folder of this file.
+    /// With `true`, commands in this folder test this store unless they name another.
     const DEFAULT: Key<Flag> = key("default", Flag);
 
     /// One sentence about the store.
     const ABOUT: Key<Text> = key("about", Text);
 
-    /// The command that installs the store. It is shown if the store is missing.
+    /// The installation command, which is shown if the store is missing.
     const INSTALL: Key<Text> = key("install", Text);
 
-    /// A command that prints the version. If it fails, the store is missing. It may take 30 s.
+    /// A command that prints the version within 30 s. If it fails, the store counts as missing.
     const VERSION: Key<Command> = key("version", Command);
 
-    /// A command that builds the store. It runs beside the store file, before the first run.
+    /// A command that builds the store, in this file's folder, before the first run.
     const BUILD: Key<Command> = key("build", Command);
 
-    /// The values that a suite can choose from. The first is the default. `{ default: TEXT }` takes any
-    /// value. So does `{ newest: /opt/db-*/bin, has: FILE }`, whose default is the path with the highest
-    /// version that has this file. Each name is a placeholder.
+    /// Placeholders with their possible values, of which the first is the default. `{ default: TEXT }` takes any
+    /// value. `{ newest: /opt/db-*/bin, has: FILE }` defaults to the highest version that has this file.
     const SETTINGS: Key<Custom> =
         key("settings", Custom(|| map(either(some(text()), texts(&["default", "newest", "has"])))));
 
-    /// The number of nodes, or a list of those that make sense. The first is the default of every command.
+    /// The number of nodes, or a list of numbers whose first is the default.
     const NODES: Key<Custom> = key("nodes", Custom(|| some(text())));
 
     /// Kinds of nodes, by name. Each has the keys of a node.
@@ -60,7 +59,7 @@ keys! {
     /// other role does.
     const DATA_ROLE: Key<Custom> = key("data-role", Custom(text));
 
-    /// The version from which the store is upgraded. The gate, hunts and questions then test that upgrade.
+    /// The old version from which the gate, hunts and questions test an upgrade.
     const UPGRADE: Key<Custom> = key("upgrade", Custom(|| object([upgrade::upgrade_keys()])));
 
     /// How long a new cluster may take to start. A node that a step restarts gets as long, and at least 20 s.
@@ -75,31 +74,30 @@ keys! {
     /// How long the store needs to replace a leader that is cut off. Without it, `--store` measures that.
     const FAILOVER: Key<Time> = key("failover", Time);
 
-    /// What fails a run beside the crash of a node: a sanitizer's report and a further process that dies as by SIGSEGV, nothing, or also a process that aborts.
+    /// With `defects`, a sanitizer's report or a child process that dies of SIGSEGV or the like fails the run.
+    /// `violation` adds aborts, and `note` only reports them all.
     const CRASHES: Key<Mode<Crashes>> =
         key("crashes", Mode(&[("defects", Crashes::Defects), ("note", Crashes::Note), ("violation", Crashes::Violation)]));
 
-    /// What reads promise: `linearizable`, which is the default, or `read-after-write`. The placeholder of a
-    /// setting with these values also works.
+    /// What reads promise: `linearizable` (the default), `read-after-write`, or a setting's placeholder.
     const CONSISTENCY: Key<Custom> = key("consistency", Custom(text));
 
     /// For an eventually consistent store: how long the nodes may take to agree.
     const CONVERGES: Key<Time> = key("converges", Time);
 
-    /// For the audit: how long a replica of the healed cluster may lack a write, as until anti-entropy
-    /// repairs it. A longer lag is a violation.
+    /// For the audit: how long a replica may lack a write after the healing.
     const CATCH_UP: Key<Time> = key("catch-up", Time);
 
-    /// The [isolation level](histories.md#transactions) that transactions promise, or the placeholder of a setting with such values.
-    /// The default is `strict-serializable`. For a SQL client, it follows from `level`, and a map gives the promise for single
-    /// levels, as in `{ repeatable-read: snapshot-isolation }`.
+    /// The [isolation level](histories.md#transactions) that transactions promise, or a setting's placeholder. The
+    /// default is `strict-serializable`. With SQL it follows from `level`, or from a map such as `{ repeatable-read:
+    /// snapshot-isolation }`.
     const ISOLATION: Key<Custom> = key("isolation", Custom(|| either(text(), map(words(&Isolation::WORDS)))));
 
-    /// Say `nothing` if a killed node forgets its data. `--store` then leaves out faults that kill nodes.
+    /// What a killed node keeps. With `nothing`, `--store` leaves out faults that kill nodes.
     const KEEPS: Key<Choice<Keeps>> =
         key("keeps", Choice(&[("everything", Keeps::Everything), ("nothing", Keeps::Nothing)]));
 
-    /// The kinds of events that the nodes write to {trace}, without ever leaving one out.
+    /// The kinds of events that the nodes always write to {trace}.
     const TRACE: Key<Custom> = key("trace", Custom(|| some(words(&logs::trace_words()))));
 
     /// The exercise, if `start` is a Maelstrom program. The file has no `client` then.
@@ -111,15 +109,15 @@ keys! {
     /// How clients speak to the store.
     const CLIENT: Key<Custom> = key("client", Custom(calls::client_shape));
 
-    /// The size of each node's simulated disk, which lies in memory. The default is 1GiB.
+    /// The size of each node's simulated disk in memory. The default is 1GiB.
     const DISK_SIZE: Key<Size> = key("disk-size", Size(1 << 20..=1 << 40, "4GiB"));
 
-    /// Files and folders that hold no data, such as `{shared}/backups`. Disk faults need not reach them. `*`
-    /// stands for any part of a path.
+    /// Paths that hold no data, such as `{shared}/backups`. Disk faults need not reach them. `*` stands for any part
+    /// of a path.
     const NOT_DATA: Key<Custom> = key("not-data", Custom(|| some(text())));
 
-    /// The files and folders of the host that nodes and client programs may really change, such as a folder for coverage
-    /// profiles. A relative path starts at `{folder}`. A path that does not exist is created as a folder.
+    /// The host's paths that nodes and client programs may really change, relative to `{folder}`. A missing one is
+    /// created as a folder.
     const WRITABLE: Key<Custom> = key("writable", Custom(|| some(text())));
 
     /// The further clusters that a hunt may draw. `{}` allows none.

@@ -17,10 +17,10 @@ keys! {
     /// The old version: the settings in which it differs, or the path of its program. `--upgrade-from` replaces it.
     const FROM: Key<Custom> = key("from", Custom(|| either(text(), map(text()))));
 
-    /// The only role that is upgraded. By default, each role is whose start the version changes.
+    /// The only role to upgrade. By default, all roles whose command depends on the version are upgraded.
     const ROLE: Key<Text> = key("role", Text);
 
-    /// With `false`, the way back to the old version is not promised, and is not tested.
+    /// With `false`, no downgrade is tested.
     const DOWNGRADE: Key<Flag> = key("downgrade", Flag);
 }
 

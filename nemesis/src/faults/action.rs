@@ -1,13 +1,13 @@
-//! Carries out an action that the store file describes, such as a compaction or a switchover.
+//! Carries out an [action of the store file](store-actions.md), and its `undo` when the fault ends.
+//! You can also write `- compact: { target: any }`.
 //!
 //! ```yaml
 //! - action: { name: compact, target: any }
 //! ```
 //!
-//! You can write the name of the action in the place of the fault: `- compact: { target: any }`. The store file has the default of
-//! `target`. If the action has an `undo`, that is carried out when the fault ends. Otherwise the fault is over at once.
-//!
 //! You see the answer of the store. The fault is skipped if the store refuses.
+
+// Without an `undo`, the fault is over at once.
 
 use rand::Rng;
 use stores::system::StoreFacts;
@@ -35,7 +35,10 @@ pub(crate) const KIND: FaultKind = FaultKind {
             default: Some("compact"),
             doc: "The name of the action in the store file.",
         },
-        Setting { doc: "The node or nodes that the action is about.", ..TARGET },
+        Setting {
+            doc: "The node or nodes that the action is about. The store file can change the default.",
+            ..TARGET
+        },
         FOR,
     ],
     needs: Selector::needs,

@@ -1,15 +1,13 @@
-//! Adds a new member on a spare host, and removes it when the fault ends.
+//! Adds a learner on a spare host, promotes it once it has caught up, and removes it when the fault ends. A suite cannot
+//! combine this with `twin`.
 //!
 //! ```yaml
 //! - add-member: { part: voter, for: 1s..3s }
 //! ```
 //!
-//! The new node starts as a learner, and is promoted once it has caught up. With `part: learner` it never votes. At the end,
-//! the leader removes it and its process exits. It keeps its data for the next time.
-//!
-//! You need `spares` in `system`. A suite uses them for new members or for twins, not for both.
-//!
 //! You see which leader committed each change.
+
+// With `part: learner` it never votes. Its process exits after the removal, and it keeps its data for the next time.
 
 use rand::Rng;
 use rand::seq::IndexedRandom;

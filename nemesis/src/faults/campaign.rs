@@ -1,13 +1,12 @@
-//! Tells a node to stand for election, although its election timeout has not passed.
+//! Tells a node to stand for election at once. With PreVote or stickiness, the others refuse while they hear a leader.
 //!
 //! ```yaml
 //! - campaign: { target: follower }
 //! ```
 //!
-//! This models a fast clock or a short network failure. With PreVote or stickiness, the other nodes refuse while they hear a
-//! leader. Otherwise the leader changes. Both are safe. If a lease binds the node, the fault is skipped. It takes no `for`.
-//!
 //! You see that the node began. The traces show the next leader.
+
+// This models a fast clock or a short network failure. If a lease binds the node, the fault is skipped.
 
 use rand::Rng;
 use stores::order::{Order, OrderKind};

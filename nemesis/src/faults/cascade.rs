@@ -1,13 +1,12 @@
-//! Takes nodes out one after another, until all of them are out, and brings them back when the fault ends.
+//! Takes nodes out one after another, in random order, like a failure that spreads.
 //!
 //! ```yaml
 //! - cascade: { target: majority, how: kill, every: 300ms, for: 2s..4s }
 //! ```
 //!
-//! This models a failure that spreads. The order is random. Between two failures, the other nodes have the time `every` to
-//! elect a leader.
-//!
 //! You see the order of the nodes, and that they were still out at the end.
+
+// Between two failures, the other nodes have the time `every` to elect a leader.
 
 use std::time::Duration;
 

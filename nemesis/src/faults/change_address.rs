@@ -1,16 +1,17 @@
-//! Kills nodes, gives them new IP addresses, and starts them again on their old data when the fault ends.
+//! Kills nodes, and gives them new IP addresses for good, like a rescheduled pod. This finds peers that resolve a name only
+//! once.
 //!
 //! ```yaml
 //! - change-address: { target: follower, for: 1s..3s }
 //! ```
 //!
-//! This models a pod that is rescheduled, and finds peers that resolve a name only once. The node keeps its host name, which
-//! resolves to the new address on all nodes. It also gets that address as `{address}`, and keeps it after the fault. Packets
-//! from its peers to the old address are lost. Clients still reach it at its first address, which needs NAT in the kernel's nftables.
-//!
-//! The store file must give the members by host name, as in `members: "{name}:7000"`, and must not use an `image`.
+//! The store file must list the members by host name, as in `members: "{name}:7000"`, and must not use an `image`. The host
+//! needs NAT in nftables.
 //!
 //! You see the old and the new address.
+
+// The node keeps its data and its host name, which resolves to the new address on all nodes. It also gets that address as
+// `{address}`. Packets from its peers to the old address are lost. Clients still reach it at its first address, through NAT.
 
 use cluster::control::ClusterControl;
 use rand::Rng;

@@ -1,18 +1,17 @@
-//! Asks a node to change the members of the cluster. The change is not undone.
+//! Asks for a change of members without waiting for the previous one, and does not undo it. The store must refuse an unsafe
+//! change. A store file cannot use this fault.
 //!
 //! ```yaml
 //! - change-members: { target: leader, how: [remove, add] }
 //! ```
 //!
-//! `remove-member` waits for each change before it asks for the next one. This fault does not wait, like two operators who do not know
-//! of each other. The store must refuse a change that is not safe. A store file takes one change at a time, so it cannot use this fault.
-//! Each time, one possible `how` is drawn:
-//!
-//! * `remove`: one voter is removed. Two voters always stay.
-//! * `add`, `add-witness`: a node that was removed comes back, with the data that it has.
-//! * `replace`: a random set of nodes becomes the voters, all at once.
+//! `remove` leaves at least two voters, `add` and `add-witness` bring a removed node back, and `replace` picks a random set of
+//! voters.
 //!
 //! You see the change and the answer. If the node refuses, the fault is skipped.
+
+// This models two operators who do not know of each other, whereas a store file takes one change at a time. Only a change that
+// is possible is drawn. A node comes back with the data that it has.
 
 use rand::seq::{IndexedRandom, SliceRandom};
 use rand::{Rng, RngExt};

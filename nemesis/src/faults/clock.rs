@@ -4,19 +4,14 @@
 //! - clock: { target: leader, change: [fast, slow], clocks: both, drift: 20%, for: 2s..8s }
 //! ```
 //!
-//! Each time, one `change` of the list is drawn:
-//!
-//! * `forward`, `back`: a step of `by`. Only wall clocks go back.
-//! * `fast`, `slow`: another speed. With `drift: 20%`, a second has 1.2 s or 0.8 s.
-//! * `freeze`: the clock stands still.
-//! * `strobe`: a wall clock is `by` ahead in every second `period`.
-//!
-//! Programs use the `wall` clock for dates and expiry, and the `monotonic` clock for timeouts and leases. Waits follow the
-//! moved clock. [clocks.md](clocks.md) has the details and the limits. Its tracer makes clocks and waits a little slower;
-//! `raftcheck bench` measures that.
+//! `forward` and `back` are steps, and only wall clocks go back. `strobe` puts a wall clock ahead in every second `period`.
+//! [clocks.md](clocks.md) has the details.
 //!
 //! You see the offset of each clock, and whether the node has read it. A node is skipped if one of its programs cannot get its
 //! own clocks.
+
+// Programs use the wall clock for dates and expiry, and the monotonic clock for timeouts and leases. Waits follow the moved
+// clock. With `drift: 20%`, a second has 1.2 s or 0.8 s.
 
 use cluster::clock::{ClockFamily, ClockSetting, ClockShift, Strobe, TRUE_SPEED_PPM};
 use rand::Rng;

@@ -1,16 +1,15 @@
-//! Resets or stalls the existing TCP connections. New connections work.
+//! Resets existing TCP connections, or stalls them silently, while new ones work. This finds programs that cannot replace a
+//! dead connection.
 //!
 //! ```yaml
 //! - connections: { target: leader, how: [reset, stall], links: all, for: 1s..3s }
 //! ```
 //!
-//! * `reset`: both ends get a reset at the next segment, as from a restarted firewall.
-//! * `stall`: nothing gets through, and neither end is told. TCP sends the data again when the fault ends.
-//!
-//! This finds programs that cannot replace a dead connection. A partition does not find those. A connection is new if it begins
-//! during the fault. If another fault changes the link, all earlier connections count as old.
-//!
 //! You see the number of dropped frames and of resets.
+
+// With `reset`, both ends get a reset at the next segment, as from a restarted firewall. After `stall`, TCP sends the data
+// again. A connection is new if it begins during the fault. If another fault changes the link, all earlier connections count
+// as old.
 
 use cluster::control::{Connections as OldConnections, LinkRule, Shaping};
 use rand::Rng;

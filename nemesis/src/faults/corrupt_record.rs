@@ -1,11 +1,8 @@
-//! Kills nodes, flips a bit in the record of one entry of their logs, and starts them again when the fault ends.
+//! Kills nodes, and flips a bit in one entry of their logs. A node must neither use nor drop that entry.
 //!
 //! ```yaml
 //! - corrupt-record: { target: follower, back: 10, for: 200ms..1s }
 //! ```
-//!
-//! The entry lies `back` places before the node's commit index. **A store with checksums refuses to start.** That is correct,
-//! and is reported. A store that uses or drops the entry has broken a promise.
 //!
 //! You see which record was damaged.
 

@@ -1,16 +1,15 @@
-//! Injects a fault at a chosen point in a node: a change of one of its files, the entry of a function, or a failpoint in the code of the bundled node.
+//! Injects a fault at a [crash point](crash-points.md), such as `rename snap.tmp`, or at a
+//! [failpoint](../raft/raftkv.md#failpoints) of the bundled store.
 //!
 //! ```yaml
 //! - crash-at: { target: leader, point: [after_local_append, before_fsync, mid_apply], for: 500ms..2s }
 //! ```
 //!
-//! The hardest moments for a crash are short, so `kill` rarely hits them. In any program, a `point` is an operation on a file, such as
-//! `rename snap.tmp`. In a native one, it can also be a function, as in `enter commit`. [crash-points.md](crash-points.md) explains the names, and the settings from `how` to `during`.
-//!
-//! The bundled node also has [failpoints](../raft/raftkv.md#failpoints), at which it sends itself SIGKILL. Each time, one of them is drawn. The
-//! node is started again when the fault ends.
+//! Only failpoints need support by the store, and of several one is drawn. Operations on files work in any program.
 //!
 //! You see which nodes were hit, and where. If none reached the point, the fault had no effect.
+
+// The hardest moments for a crash are short, so `kill` rarely hits them. The bundled node sends itself SIGKILL at a failpoint.
 
 use cluster::cluster::FailingDisk;
 use cluster::points::{self, ArmedCrashPoint, CrashEffect, Side, Stage};

@@ -1,22 +1,17 @@
-//! Kills nodes, damages their files, and starts them again when the fault ends.
+//! Kills nodes, and damages their files, without FUSE. **Raft is not safe against this.**
 //!
 //! ```yaml
 //! - data-damage: { target: follower, how: [flip-bits, truncate], file: "wal/*", for: 1s..3s }
 //! ```
 //!
-//! * `flip-bits`: changes `bits` written bits of the file.
-//! * `truncate`: removes its last `bytes` bytes.
-//! * `delete-file`, `wipe`: remove the file, or all files.
-//! * `restore-file`, `restore`: take the file, or all files, back by `age`. The node is killed twice, first for the copy.
-//! * `swap`: exchanges the data of the target and another node.
-//!
-//! The first file that matches `file` is used, and `*` matches any text. `"{log}"`, `"{vote}"` and `"{snapshot}"` stand for the newest
-//! [file of that kind](store-storage.md), and `"{any}"` for a random file that holds data. Unlike `disk-damage`, this needs no FUSE.
-//!
-//! **Raft does not survive a node that forgets its promises**, so such a suite usually expects a violation. Checksums can find
-//! flipped bits. A node that refuses to start keeps the others safe, and its absence is reported.
+//! `wipe` removes all files, `restore` rolls all back by `age`, and `swap` exchanges them with those of another node. The other
+//! kinds damage the first file that matches `file`.
+//! `"{log}"`, `"{vote}"` and `"{snapshot}"` name the newest [file of that kind](store-storage.md), and `"{any}"` a random one.
 //!
 //! You see which file was changed, and how.
+
+// `restore` and `restore-file` kill the node twice, first for the copy. `flip-bits` changes only bits that were written, and
+// `{any}` picks only a file that holds data.
 
 use std::time::Duration;
 
@@ -61,7 +56,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "file",
             kind: SettingType::Text,
             default: Some("\"*\""),
-            doc: "The file for `flip-bits`, `truncate`, `delete-file` and `restore-file`, relative to the data directory.",
+            doc: "The file, relative to the data directory. `*` matches any text.",
         },
         BITS,
         Setting {
@@ -74,7 +69,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "age",
             kind: SettingType::Duration,
             default: Some("1s"),
-            doc: "With `restore` and `restore-file`, how old the copy is, at most 1m.",
+            doc: "The age of the copy for `restore` and `restore-file`, at most 1m.",
         },
         FOR,
         LIMIT,

@@ -1,13 +1,12 @@
-//! Keeps nodes from opening more files, sockets or connections.
+//! Lowers `RLIMIT_NOFILE`, so that `accept`, `open` and `connect` fail with EMFILE. The node may crash.
 //!
 //! ```yaml
 //! - descriptors: { target: any, spare: 0, for: 1s..3s }
 //! ```
 //!
-//! This models a leak of descriptors. `accept`, `open` and `connect` fail with EMFILE. Each process keeps its open files, and
-//! may open `spare` more. The fault lowers the soft limit `RLIMIT_NOFILE`. A node may crash, and is then restarted.
-//!
 //! You see the number of open descriptors, and whether the limit was reached at the end.
+
+// Only the soft limit is lowered, and each process keeps its open files.
 
 use cluster::limits::Limits;
 use vocabulary::params::{Params, Setting, SettingType};

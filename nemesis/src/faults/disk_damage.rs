@@ -1,16 +1,9 @@
-//! Kills nodes, damages their disks, and starts them again when the fault ends.
+//! Kills nodes, and damages a file on their simulated disks. `wipe` removes all files, and `rollback` restores an earlier
+//! durable state. **Raft is not safe against this.**
 //!
 //! ```yaml
 //! - disk-damage: { target: follower, how: flip-bits, bits: 1, for: 1s..3s }
 //! ```
-//!
-//! * `flip-bits`: changes `bits` bits of one file.
-//! * `truncate`: removes the last `bytes` bytes of one file.
-//! * `delete-file`, `wipe`: remove one file, or all files.
-//! * `rollback`: restores the durable state of `age` ago.
-//!
-//! **Raft does not survive a node that forgets its promises**, so such a suite usually expects a violation. Checksums can find
-//! flipped bits. A node that refuses to start keeps the others safe, and its absence is reported.
 //!
 //! You see the damaged file, or the age of the restored state. You also see if nothing changed.
 

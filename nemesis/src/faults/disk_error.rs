@@ -1,17 +1,16 @@
-//! Makes the syncs, writes or reads of nodes fail with EIO. They can fail once, always, or in a share of the cases.
+//! Makes syncs, writes or reads fail with EIO. The node may exit.
 //!
 //! ```yaml
 //! - disk-error: { target: leader, on: sync, errors: 1, for: 1s..3s }
 //! ```
 //!
-//! After a failed sync, no later sync saves those pages. A node that retries has lost them, but only a power failure shows
-//! that. **A node that stops is correct**, and is restarted when the fault ends. Without `/dev/fuse`, [only syncs fail, and
-//! nothing is lost](disks.md#without-fuse).
-//!
-//! Most stores read their files only when they start. So in steps, a node whose reads fail can also be killed or stopped.
-//! The kernel tries a failed read once more. That attempt fails too, and does not count toward `errors`.
+//! The pages of a failed sync are lost even if the node retries, but only a power failure shows that. Most stores read only
+//! at startup, so combine failing reads with a `kill`.
 //!
 //! You see how many syncs, writes and reads got an error.
+
+// The kernel tries a failed read once more. That attempt fails too, and does not count toward `errors`. Without `/dev/fuse`,
+// only syncs fail, and nothing is lost.
 
 use cluster::disk::DiskFault;
 use vocabulary::params::{Params, Setting, SettingType};
@@ -33,7 +32,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "on",
             kind: SettingType::List(&SettingType::Word(&["sync", "write", "read"])),
             default: Some("sync"),
-            doc: "The requests that fail. If you give a list, all of them fail.",
+            doc: "The requests that fail. With a list, all of them fail.",
         },
         Setting {
             name: "share",
@@ -45,7 +44,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "errors",
             kind: SettingType::Count { min: 0, max: 1_000_000 },
             default: Some("0"),
-            doc: "The most errors on each node. 0 means no limit.",
+            doc: "The most errors on each node, or 0 for no limit.",
         },
     ],
     needs: |params| needs_for(disk_fault(params), params),

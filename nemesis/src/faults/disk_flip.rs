@@ -1,13 +1,13 @@
-//! Makes the disks of running nodes store wrong bits. A share of the writes gets one flipped bit.
+//! Silently flips bits in what running nodes write. Caches hide that until a restart, so combine it with `kill` or
+//! `power-failure`.
 //!
 //! ```yaml
 //! - disk-flip: { target: any, share: 1%, for: 1s..3s }
 //! ```
 //!
-//! The node gets no error. Caches hide the damage until a restart, so combine this with `kill` or `power-failure`. A store with
-//! checksums then refuses to start. That is correct, and is reported. The wrong bits stay when the fault ends.
-//!
 //! You see how many writes have a wrong bit.
+
+// The wrong bits stay when the fault ends.
 
 use vocabulary::params::{Params, Setting, SettingType};
 

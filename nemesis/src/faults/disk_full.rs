@@ -1,14 +1,13 @@
-//! Fills the disks of nodes, or makes them read-only.
+//! Makes disks refuse new pages with ENOSPC, or every change with EROFS. The node may exit. Changes through `mmap` are never
+//! refused.
 //!
 //! ```yaml
 //! - disk-full: { target: any, as: [full, read-only], for: 1s..3s }
 //! ```
 //!
-//! A full disk refuses new pages with ENOSPC. You can still read, overwrite, sync and remove data. A read-only disk refuses
-//! every change with EROFS, as after a failure of its journal. A node may stop, and is then restarted.
-//! Pages that a program changes through `mmap` are never refused.
-//!
 //! You see how many requests were refused.
+
+// On a full disk, a node can still read, overwrite, sync and remove data. A read-only disk models a failure of its journal.
 
 use cluster::disk::DiskFault;
 use vocabulary::params::{Params, Setting, SettingType};

@@ -1,13 +1,12 @@
-//! Makes the syncs or reads of nodes slow. It can also hold syncs until the fault ends.
+//! Makes syncs or reads slow. Slow reads need `/dev/fuse`.
 //!
 //! ```yaml
 //! - disk-slow: { target: leader, sync: 20ms, for: 1s..4s }
 //! ```
 //!
-//! With `hold: syncs`, each sync waits until the fault ends. Its data is not durable meanwhile, so a correct node does not
-//! acknowledge it. Writes to that file wait too. Without `/dev/fuse`, only syncs are slow.
-//!
 //! You see how many syncs and reads waited, and how many until the end.
+
+// The data of a held sync is not durable, so a correct node does not acknowledge it. Writes to that file wait too.
 
 use cluster::disk::{DiskFault, Wait};
 use vocabulary::params::{Params, Setting, SettingType};

@@ -1,13 +1,13 @@
-//! Kills nodes, raises their term, and starts them again when the fault ends.
+//! Kills nodes and raises their term, which makes the leader step down. Raft is safe against this.
 //!
 //! ```yaml
 //! - edit-hard-state: { target: follower, raise: 20, vote: [nobody, anybody], for: 200ms..600ms }
 //! ```
 //!
-//! This models a node that campaigned many times while it was cut off. Its high term makes the leader step down. With `vote:
-//! anybody`, it has also voted for a random node. **Raft is safe against this**, because no promise is taken back.
-//!
 //! You see the old and the new term and vote.
+
+// This models a node that campaigned many times while it was cut off. No promise is taken back. With `vote: anybody`, it has
+// also voted for a random node.
 
 use rand::Rng;
 use rand::seq::IndexedRandom;

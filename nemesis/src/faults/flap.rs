@@ -1,13 +1,12 @@
-//! Takes links down and up, again and again.
+//! Takes links down and up repeatedly, like a loose cable. Times near the election timeout do the most harm.
 //!
 //! ```yaml
 //! - flap: { target: leader, down: 150ms, up: 250ms, links: nodes, for: 3s..6s }
 //! ```
 //!
-//! This models a loose cable or an unstable route. Each link is up at its first frame. Times near the election timeout
-//! are the worst: elections begin, and cannot finish.
-//!
 //! You see the number of dropped frames and of links.
+
+// Each link is up at its first frame. With times near the election timeout, elections begin and cannot finish.
 
 use cluster::control::{LinkRule, Shaping};
 use rand::Rng;
@@ -32,13 +31,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "down",
             kind: SettingType::Duration,
             default: Some("150ms"),
-            doc: "How long the links stay down each time, from 1ms to 1m.",
+            doc: "How long the links stay down, from 1ms to 1m.",
         },
         Setting {
             name: "up",
             kind: SettingType::Duration,
             default: Some("250ms"),
-            doc: "How long the links stay up in between, from 1ms to 1m.",
+            doc: "How long the links stay up, from 1ms to 1m.",
         },
         LinkScope::SETTING,
         FOR,

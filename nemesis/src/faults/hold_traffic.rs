@@ -1,18 +1,17 @@
-//! Holds the messages on links, and delivers them in their order when the fault ends. It works with any protocol.
+//! Holds the messages of any protocol on links, and delivers them in order when the fault ends.
 //!
 //! ```yaml
 //! - hold-traffic: { target: leader, peer: follower, direction: outgoing, for: 1s..3s }
 //! ```
 //!
-//! Hold a link for longer than an election takes, and the receiver gets messages of an old term. A partition rarely does that,
-//! because the sender gives up its connection before TCP retransmits them.
-//!
-//! * TCP acknowledgements still pass, so the opposite direction keeps working. The sender cannot open new connections.
-//! * Held messages arrive even if their sender has crashed or closed the connection since.
-//! * A receiver that has restarted refuses the data of its old TCP connections. It does get held UDP datagrams.
-//! * If another fault cuts the link, the held frames are lost.
+//! If that outlasts an election, the receiver gets messages of an old term, even if their sender has crashed since.
 //!
 //! You see how many frames were held. If the sender had nothing to send, the fault had no effect.
+
+// A partition rarely delivers old messages, because the sender gives up its connection before TCP retransmits them. TCP
+// acknowledgements still pass, so the opposite direction keeps working, but the sender cannot open new connections. A receiver
+// that has restarted refuses the data of its old TCP connections, and does get held UDP datagrams. If another fault cuts the
+// link, the held frames are lost.
 
 use cluster::control::Shaping;
 use rand::Rng;

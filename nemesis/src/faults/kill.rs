@@ -1,11 +1,8 @@
-//! Kills nodes with SIGKILL and starts them again, on their old data, when the fault ends.
+//! Kills nodes with SIGKILL. Written data survives even without a sync, so use `power-failure` to test durability.
 //!
 //! ```yaml
 //! - kill: { target: leader, for: 1s..3s }
 //! ```
-//!
-//! The process loses its memory. Written data survives, even without a sync. So this tests recovery, and `power-failure` tests
-//! durability.
 //!
 //! You see which nodes exited, and when they were restarted.
 

@@ -1,15 +1,13 @@
-//! Kills nodes, makes them forget their current term and the vote in it, and starts them again when the fault ends. The log stays.
+//! Works like `lose-vote`, but a node also falls back to the term of its last entry. **Raft is not safe against this.**
 //!
 //! ```yaml
 //! - lose-term: { target: follower, for: 100ms..500ms }
 //! ```
 //!
-//! The node returns in the term of its last entry. It may then obey deposed leaders, and vote twice. **Raft is not safe against
-//! this.** If its last entry is of the current term, only the vote is lost.
-//!
-//! A store file needs [`storage.vote`](store-storage.md). Those files are removed.
-//!
 //! You see the forgotten term and vote, or the removed files.
+
+// The log stays. The node may then obey deposed leaders, and vote twice. If its last entry is of the current term, only the
+// vote is lost.
 
 use stores::system::FileEdit;
 use vocabulary::params::Params;

@@ -1,13 +1,11 @@
-//! Kills nodes, makes them forget their vote in the current term, and starts them again when the fault ends.
+//! Kills nodes, and makes them forget their vote. **Raft is not safe against this** if a node returns during the same election,
+//! so keep `for` short.
 //!
 //! ```yaml
 //! - lose-vote: { target: follower, for: 500ms..1s }
 //! ```
 //!
-//! The term stays. A second vote in one term can elect two leaders, so **Raft is not safe against this**. The node must return
-//! during that election, so keep `for` short.
-//!
-//! A store file needs [`storage.vote`](store-storage.md). Those files are removed, so the term is lost too.
+//! A store file needs [`storage.vote`](store-storage.md). Those files are removed, so its nodes lose the term too.
 //!
 //! You see the forgotten vote, or the removed files.
 

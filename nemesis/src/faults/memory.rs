@@ -1,16 +1,14 @@
-//! Keeps nodes from getting more memory.
+//! Lowers `RLIMIT_DATA`, so that allocations and new threads fail with ENOMEM. The node may crash.
 //!
 //! ```yaml
 //! - memory: { target: any, headroom-kib: 0, for: 2s..4s }
 //! ```
 //!
-//! Each process may get `headroom-kib` more. Then allocations and new threads fail with ENOMEM. A node may crash, and is then
-//! restarted. A program with a reserve needs work and time to reach the limit.
-//!
-//! The fault lowers the soft limit `RLIMIT_DATA`. **This differs from a container's limit.** Reserved memory counts, even if it
-//! is never used. The page cache does not count, and the kernel kills nothing.
+//! Unlike a container's limit, this counts reserved memory and not the page cache, and the kernel kills nothing.
 //!
 //! You see the node's `VmData`, its headroom, and whether it crashed. If it lives and has headroom left, the fault had no effect.
+
+// Only the soft limit is lowered. A program with a reserve needs work and time to reach it.
 
 use cluster::limits::Limits;
 use vocabulary::params::{Params, Setting, SettingType};

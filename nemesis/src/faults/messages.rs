@@ -1,19 +1,15 @@
-//! Delays, drops, repeats or holds chosen types of Raft messages.
+//! Disturbs chosen types of Raft messages, which makes rare orders of events likely. Raft is safe against this.
 //!
 //! ```yaml
 //! - messages: { target: leader, kinds: [append-reply], how: drop, share: 30%, for: 2s..5s }
 //! ```
 //!
-//! * `delay`: they arrive `by` later, so others overtake them.
-//! * `drop`, `duplicate`: they are lost, or arrive twice.
-//! * `hold`: they arrive in order when the fault ends.
-//! * `replay`: they pass, and arrive again at the end. So do messages that were held or recorded before.
-//!
-//! `direction` picks the messages to the target, or those from it. `share` picks a fixed part, and `count` limits their number
-//! at each node. Raft is safe against all of this. It only makes rare orders of events likely. A second fault for the same kind
-//! and node is skipped.
+//! `hold` delivers them when the fault ends. `replay` lets them pass, and delivers them again at the end.
 //!
 //! You see the number of messages. It is missing if the node exited, or if `count` was reached.
+
+// Others overtake a delayed message, whereas held messages keep their order. `replay` also repeats the messages that were held
+// or recorded before. `share` picks a fixed part. A second fault for the same kind and node is skipped.
 
 use cluster::control::ProcessState;
 use rand::Rng;
@@ -60,7 +56,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "kinds",
             kind: SettingType::List(&SettingType::Word(KINDS)),
             default: Some("append-entries"),
-            doc: "The types of messages.",
+            doc: "The types of messages. All listed types are affected.",
         },
         Setting {
             name: "how",
@@ -78,7 +74,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "share",
             kind: SettingType::Ratio,
             default: Some("100%"),
-            doc: "The share of these messages that is affected.",
+            doc: "The share of the messages that is affected.",
         },
         Setting {
             name: "direction",
@@ -90,7 +86,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "count",
             kind: SettingType::Count { min: 0, max: 1_000_000_000 },
             default: Some("0"),
-            doc: "The most messages that are affected at each node. 0 means no limit.",
+            doc: "How many messages are affected at each node, or 0 for no limit.",
         },
         FOR,
     ],

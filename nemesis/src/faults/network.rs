@@ -1,21 +1,14 @@
-//! Delays, loses, repeats, reorders or damages the frames of links, or limits their rate. You can combine all of these.
+//! Degrades links. Without settings, it delays frames by 50 ms, with a jitter of 20 ms.
 //!
 //! ```yaml
 //! - network: { target: leader, delay: 40ms, jitter: 20ms, loss: 5%, reorder: 2%, for: 2s..6s }
 //! ```
 //!
-//! * `delay`, `jitter`: frames arrive late, in their order.
-//! * `loss`, `burst`: this share is lost, in bursts of this average length.
-//! * `duplicate`: this share arrives twice.
-//! * `reorder`: this share arrives up to 10 ms late, after later frames.
-//! * `corrupt`: in this share one bit changes. The checksums of the network do not notice it.
-//! * `rate-kbit`: the speed of the link. A frame that would wait for more than 500 ms is lost.
-//!
-//! Without any of these, the delay is 50 ms with a jitter of 20 ms. `links` and `direction` pick the links of the target. A
-//! frame has up to 64 KiB. TCP repairs everything but `corrupt`, so the other settings only cost time. When the fault ends,
-//! waiting frames arrive at once.
+//! TCP repairs everything but `corrupt`, so the other settings only cost time.
 //!
 //! You see how many frames were changed in each way. If nobody used the links, the fault had no effect.
+
+// A frame has up to 64 KiB. Delayed frames keep their order, and waiting frames arrive at once when the fault ends.
 
 use cluster::control::{Connections, Shaping};
 use rand::Rng;
@@ -54,7 +47,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "jitter",
             kind: SettingType::Duration,
             default: Some("0ms"),
-            doc: "How far the delay of a frame may lie above or below `delay`, at most 1m.",
+            doc: "How far the delay varies, at most 1m.",
         },
         share("loss", "The share of frames that are lost."),
         Setting {
@@ -64,13 +57,13 @@ pub(crate) const KIND: FaultKind = FaultKind {
             doc: "The average number of frames that are lost in a row.",
         },
         share("duplicate", "The share of frames that arrive twice."),
-        share("reorder", "The share of frames that others overtake."),
-        share("corrupt", "The share of frames in which one bit of the payload changes unnoticed."),
+        share("reorder", "The share of frames that arrive up to 10 ms late, after later ones."),
+        share("corrupt", "The share of frames with a flipped bit that network checksums miss."),
         Setting {
             name: "rate-kbit",
             kind: SettingType::Count { min: 0, max: 4_000_000 },
             default: Some("0"),
-            doc: "The rate of the link in kilobits a second. 0 means no limit.",
+            doc: "The rate in kilobits a second, or 0 for no limit. A frame that would wait over 500 ms is lost.",
         },
     ],
     needs: LinkSelector::needs,

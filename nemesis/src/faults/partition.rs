@@ -1,32 +1,22 @@
-//! Cuts links between nodes, or between nodes and clients, all at one instant. Frames on a cut link vanish, as on a
-//! pulled cable. Neither end gets a reset.
+//! Cuts links. Their frames vanish, as on a pulled cable, and neither end gets a reset.
 //!
 //! ```yaml
 //! - partition: { shape: [majority, isolate-leader, bridge, one-way], for: 2s..8s }
 //! ```
 //!
-//! Each time, one shape of the list is drawn:
-//!
-//! * `majority`: a random split into the smallest majority and the other nodes. Both directions are cut.
-//! * `isolate-leader`: cuts the leader off. The fault is skipped while no leader is known.
-//! * `isolate`: cuts each node of `target` off from all other nodes.
-//! * `split`: the nodes of `target` reach one another, but no other node.
-//! * `one-way`: cuts one `direction` between the nodes of `target` and all other nodes. With `outgoing`, they cannot send.
-//!   With `incoming`, they cannot receive.
-//! * `bridge`: two halves that see one another only through one node in the middle.
-//! * `ring`: each node reaches a different majority. You need at least four nodes.
-//! * `groups`: two nodes reach each other only if one of `groups` has both. A node in two groups is a
-//!   bridge between them.
-//! * `clients`: cuts the clients off from the nodes of `target`. The nodes still reach one another.
-//!
-//! By default, clients reach every node during a partition. So you notice a deposed leader that still answers reads.
-//! With `clients: with-majority`, a node also loses its clients unless it reaches a majority, including itself. This models a
-//! rack that is cut off as a whole.
-//!
-//! Partitions at the same time add up. A link works only if no active fault cuts it.
+//! * `majority` separates a random smallest majority from the rest, and `isolate-leader` cuts the leader off.
+//! * `isolate` cuts each target off, and `split` cuts the targets off together.
+//! * `one-way` cuts one `direction` of the targets' links, and `clients` cuts their clients off.
+//! * `bridge` leaves two halves that meet only in one node.
+//! * `ring` lets each of at least four nodes reach a different majority.
+//! * `groups` connects only the nodes that share one of `groups`.
 //!
 //! You see the cut links, the time of the cut, and the number of dropped frames. If nobody used a cut link, the fault had
 //! no effect.
+
+// All links are cut at one instant. `isolate-leader` is skipped while no leader is known. By default clients reach every node,
+// so that they notice a deposed leader that still answers reads. `clients: with-majority` models a rack that is cut off as a
+// whole. Partitions add up: a link works only if no active fault cuts it.
 
 use rand::Rng;
 use rand::seq::IndexedRandom;
@@ -67,7 +57,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "groups",
             kind: SettingType::Groups,
             default: Some("[]"),
-            doc: "The groups of the shape `groups`. Each node must be in at least one group.",
+            doc: "Lists of nodes, which together must name every node.",
         },
         Setting {
             name: "clients",

@@ -1,13 +1,12 @@
-//! Stops nodes with SIGSTOP and resumes them with SIGCONT when the fault ends.
+//! Freezes nodes with SIGSTOP, like a long garbage collection. This finds leaders that answer after their lease has expired.
 //!
 //! ```yaml
 //! - pause: { target: leader, for: 1s..4s }
 //! ```
 //!
-//! A paused process keeps its connections, and still believes in its role. This models a long garbage collection or a stopped
-//! virtual machine. It finds leaders that answer after their lease has expired.
-//!
 //! You see that the kernel showed all processes of the nodes as stopped, at the beginning and at the end.
+
+// A paused process keeps its connections, and still believes in its role.
 
 use rand::Rng;
 use vocabulary::params::Params;

@@ -1,16 +1,12 @@
-//! Cuts the power of nodes: they are killed, and lose their unsynced data. They start again when the fault ends.
+//! Kills nodes, which [lose their unsynced data](disks.md#durability). A store that syncs before it acknowledges is safe
+//! against this, on any number of nodes.
 //!
 //! ```yaml
 //! - power-failure: { target: all, unsynced: [lost, some], for: 200ms..1s }
 //! ```
 //!
-//! `unsynced: lost` drops all data that was not synced. `unsynced: some` keeps and tears random pages of 4 KiB.
-//! [disks.md](disks.md#durability) has the model.
-//!
-//! One `directories: strict` applies to the whole suite. Stores that rely on the journal of ext4 lose files then, and etcd is
-//! one of them.
-//!
-//! **A store that syncs before it acknowledges is safe against this**, on any number of nodes.
+//! One `directories: strict` applies to the whole suite. Stores that rely on the journal of ext4, such as etcd, then lose
+//! files.
 //!
 //! You see how many pages and names were lost, kept and torn.
 
@@ -39,7 +35,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "unsynced",
             kind: SettingType::List(&SettingType::Word(&["lost", "some"])),
             default: Some("lost"),
-            doc: "Whether all unsynced data is lost, or only a part. From a list, one is drawn each time.",
+            doc: "Whether all unsynced data is lost, or random pages of 4 KiB. From a list, one is drawn each time.",
         },
         Setting {
             name: "keep",

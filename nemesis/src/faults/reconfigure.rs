@@ -1,12 +1,12 @@
-//! Kills nodes and starts them with other rules. When the fault ends, they are restarted with their old rules.
+//! Restarts nodes with other [rules](../raft/rules.md) until the fault ends.
 //!
 //! ```yaml
 //! - reconfigure: { target: minority, rules: [pre_vote=off, check_quorum=off], for: 2s..5s }
 //! ```
 //!
-//! For a while, nodes with different rules run together, as in a rolling upgrade. Safety depends on the rules.
-//!
 //! You see that the nodes answered under the new rules, or the error of a node that refused them.
+
+// The nodes are killed. For a while, nodes with different rules run together, so safety depends on the rules.
 
 use rand::Rng;
 use vocabulary::params::{Params, Setting, SettingType};
@@ -29,7 +29,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "rules",
             kind: SettingType::List(&SettingType::Text),
             default: Some("pre_vote=off"),
-            doc: "The rules, each as NAME=VALUE; `preset=NAME` for a whole set.",
+            doc: "The rules, which all apply. Each is NAME=VALUE, or `preset=NAME` for a whole set.",
         },
         FOR,
         LIMIT,

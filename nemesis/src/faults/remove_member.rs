@@ -1,17 +1,16 @@
-//! Asks the leader to remove a member. The member is added again when the fault ends.
+//! Asks the leader to remove a member, which keeps running and may disturb the others with its elections.
 //!
 //! ```yaml
 //! - remove-member: { target: follower, for: 1s..3s }
 //! ```
 //!
-//! The removed member keeps running, and may not learn of its removal. Without PreVote or stickiness, its elections disturb the
-//! others (thesis, section 4.2.3). It returns with its data, so it may vote at once. With `target: leader`, the leader removes
-//! itself.
-//!
-//! With `back: false` the member is shut down after its removal, and the cluster goes on without it. [The audit](workloads.md#the-audit)
-//! then checks that no node lists it again. That needs a store file, and `faults: steps`.
+//! With `back: false`, the member is shut down, and [the audit](workloads.md#the-audit) checks that no node lists it again.
+//! That needs a store file and `faults: steps`.
 //!
 //! You see the entry that removed the member, and the leader that added it again.
+
+// The member may not learn of its removal (thesis, section 4.2.3). It returns with its data, so it may vote at once. With
+// `target: leader`, the leader removes itself.
 
 use rand::Rng;
 use stores::order::OrderKind;

@@ -1,13 +1,14 @@
-//! Loses the data of all nodes, and restores the last backup on them.
+//! Wipes all nodes, and restores the last completed backup. The store file needs the actions `backup` and `restore`.
 //!
 //! ```yaml
 //! - restore-backup: {}
 //! ```
 //!
-//! The store file needs the actions `backup` and `restore`. Every write that was acknowledged before the backup began must be there
-//! afterwards, and later writes may be missing. The fault takes no `for`, and is skipped unless the last `backup` was completed.
+//! Every write that was acknowledged before the backup began must survive.
 //!
 //! You see the answer of the store to `restore`.
+
+// Later writes may be missing. The fault is skipped unless the last `backup` was completed.
 
 use rand::Rng;
 use stores::system::StoreFacts;

@@ -1,11 +1,8 @@
-//! Takes every chosen node out and back in, one after another.
+//! Takes one node at a time out and back in, in random order.
 //!
 //! ```yaml
 //! - rolling-restart: { target: all, how: stop, out: 300ms, between: 500ms }
 //! ```
-//!
-//! This models an upgrade. One node is out at a time, in random order. Each is out for `out`, and the next one follows after
-//! `between`. `grace` and `then` work as for `stop`. The fault takes no `for`.
 //!
 //! You see the order of the nodes.
 
@@ -43,7 +40,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "between",
             kind: SettingType::Duration,
             default: Some("500ms"),
-            doc: "The time from the return of one node until the next one goes down, at most 10s.",
+            doc: "The time from one return to the next outage, at most 10s.",
         },
         GRACE,
         THEN,

@@ -1,14 +1,13 @@
-//! Holds single threads of a node for a moment, while its other threads go on.
+//! [Holds single threads](stalls.md) for a moment, which exposes races. A correct store survives this.
 //!
 //! ```yaml
 //! - stall-thread: { target: all, hold: 20ms, for: 2s..4s }
 //! ```
 //!
-//! A race between two threads has a window of microseconds, which a busy machine opens once in a while. This fault opens it on
-//! purpose, in the program that you already have. A correct store survives it, because a stalled thread is only a slow one.
-//! [stalls.md](stalls.md) explains the places.
-//!
 //! You see how often a thread was stalled at each place. If none came to any of them, the fault had no effect.
+
+// A race between two threads has a window of microseconds, which a busy machine opens once in a while. This fault opens it on
+// purpose.
 
 use std::time::Duration;
 
@@ -42,7 +41,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: PLACES,
             kind: SettingType::List(&SettingType::Text),
             default: Some(ANY),
-            doc: "Names of functions, lines such as `kv.c:57`, system calls such as `syscall fsync`, or `any` for a few random places.",
+            doc: "The places, which are all used: names of functions, lines such as `kv.c:57`, system calls such as `syscall fsync`, or `any` for a few random places.",
         },
         Setting {
             name: CALLEES,

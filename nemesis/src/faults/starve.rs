@@ -1,13 +1,14 @@
-//! Lets nodes run for only a part of each period. They stand still for the rest.
+//! Lets nodes run for only a part of each period, like a container that uses up its CPU quota.
 //!
 //! ```yaml
 //! - starve: { target: leader, share: 10%, period: 100ms, for: 2s..4s }
 //! ```
 //!
-//! This models a container that uses up its processor quota. The node always answers, but late. Heartbeats come in bursts, and
-//! leases expire between two instructions. The fault sends SIGSTOP and SIGCONT in turns, so it also stops a node that only waits.
-//!
 //! You see how often and how long the node stood still, and its processor time.
+
+// The node always answers, but late: heartbeats come in bursts, and leases expire between two instructions. The fault sends
+// SIGSTOP and SIGCONT in turns, so it also stops a node that only waits. The node stands still at the beginning of each
+// period.
 
 use cluster::limits::{Duty, Limits};
 use vocabulary::params::{Params, Setting, SettingType};
@@ -38,7 +39,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "period",
             kind: SettingType::Duration,
             default: Some("100ms"),
-            doc: "The length of a period, at most 1m. The node stands still at its beginning.",
+            doc: "The length of a period, at most 1m.",
         },
         FOR,
     ],

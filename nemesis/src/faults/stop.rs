@@ -1,15 +1,15 @@
-//! Asks nodes to exit, waits until they have, and starts them again when the fault ends.
+//! Stops nodes with SIGTERM, or as [the store file says](store-clusters.md#stopping-a-node). Any exit code is fine.
 //!
 //! ```yaml
 //! - stop: { target: any, for: 2s..5s, grace: 5s }
 //! ```
 //!
-//! This is the shutdown of a service manager, so any exit code is fine. With `then: kill`, a node that is still running after
-//! `grace` gets SIGKILL, as from systemd or Kubernetes. Otherwise the fault is indeterminate, and the node is restarted if it exits
-//! later, for which the final healing waits up to 30 s. Each process of the node gets SIGTERM, unless the store file
-//! [says otherwise](store-clusters.md#stopping-a-node). Those that outlive the first process are killed when `grace` is over.
+//! Without `then: kill`, a node that outlasts `grace` makes the fault indeterminate.
 //!
 //! You see that the nodes exited by themselves, or which ones were killed.
+
+// This is the shutdown of a service manager. A node that outlasts `grace` is restarted if it exits later, for which the final
+// healing waits up to 30 s. Processes that outlive the first one are killed when `grace` is over.
 
 use cluster::control::ClusterControl;
 use rand::Rng;

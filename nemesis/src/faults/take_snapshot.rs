@@ -1,11 +1,8 @@
-//! Tells nodes to take a snapshot of their state machines now, whatever the size of their logs.
+//! Tells nodes to take a snapshot at once, so that a lagging follower needs it even in a short run.
 //!
 //! ```yaml
 //! - take-snapshot: { target: leader }
 //! ```
-//!
-//! The beginning of the log is removed, so a follower that lags needs the snapshot. This lets a short suite reach that
-//! code. The fault takes no `for`.
 //!
 //! You see that the node began. If it has nothing new, the fault is skipped.
 

@@ -4,10 +4,10 @@
 //! - transfer-leader: { target: follower }
 //! ```
 //!
-//! The leader takes no new commands, and brings the follower up to date. The follower then stands for election without PreVote
-//! (thesis, section 3.10). The old leader's lease must end first. The fault takes no `for`.
-//!
 //! You see the leader's answer. The fault is skipped if no leader is known, or if the target leads.
+
+// The leader takes no new commands, and brings the follower up to date. The follower then stands for election without PreVote
+// (thesis, section 3.10). The old leader's lease must end first.
 
 use rand::Rng;
 use stores::order::{Order, OrderKind};

@@ -1,15 +1,16 @@
-//! Kills nodes, removes the last entries of their logs, and starts them again when the fault ends.
+//! Kills nodes, and removes the last entries of their logs. **Raft is not safe against this**, because a committed entry may
+//! lose its majority.
 //!
 //! ```yaml
 //! - truncate-log: { target: follower, entries: 3, for: 1s..3s }
 //! ```
 //!
-//! This models a disk that forgets acknowledged entries. **Raft is not safe against this**, because a committed entry may lose
-//! its majority. If you expect no violation, aim at one node that no commit has counted.
-//!
-//! A store file needs [`storage.log`](store-storage.md). The format of that log is unknown, so a sector of 512 bytes counts as one entry.
+//! A store file needs [`storage.log`](store-storage.md). Its log's format is unknown, so 512 bytes count as one entry.
 //!
 //! You see the removed entries or bytes.
+
+// This models a disk that forgets acknowledged entries. A suite that expects no violation must aim at one node that no commit
+// has counted.
 
 use stores::system::FileEdit;
 use vocabulary::params::{Params, Setting, SettingType};
@@ -30,7 +31,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "entries",
             kind: SettingType::Count { min: 1, max: 1_000_000 },
             default: Some("1"),
-            doc: "How many entries are removed from the end of the log.",
+            doc: "How many entries are removed from the end.",
         },
         FOR,
         LIMIT,

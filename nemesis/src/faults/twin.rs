@@ -1,23 +1,18 @@
-//! Starts a node a second time, on a host of its own, while the first one runs.
+//! Starts a second process under the name of a running node, on another host.
 //!
 //! ```yaml
 //! - twin: { target: any, data: [shared, copy, empty], for: 1s..3s }
 //! ```
 //!
-//! Each time, one `data` of the list is drawn:
-//!
-//! * `shared`: the twin uses the same directory. A store should lock it.
-//! * `copy`: it has a copy, like a restored machine. The first node is restarted for the copy.
-//! * `empty`: it has nothing, like a new machine with an old name.
-//!
-//! **Raft assumes that this never happens.** Two processes with one name can vote twice. A store survives if it tells their
-//! directories apart, as `node_identity` does. The twin may exit when it notices.
-//!
-//! You need `spares: 1` in `system`. The twin has another address, and sends under the node's name. Its trace is judged as that
-//! of a separate process.
+//! **Raft is not safe against this**, because the two can vote twice. A store should lock its directory, and recognise a copied
+//! or empty one. The twin may then exit.
 //!
 //! You see whether the twin answered and ran until the end, or its last log line. A twin with data of its own that exits before it has
 //! sent anything to another node has had no effect.
+
+// `copy` models a restored machine, and the first node is restarted for the copy. `empty` models a new machine with an old
+// name. The bundled store tells directories apart by its rule `node_identity`. The twin's trace is judged as that of a
+// separate process.
 
 use rand::Rng;
 use rand::seq::IndexedRandom;
@@ -41,7 +36,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
             name: "data",
             kind: SettingType::List(&SettingType::Word(&["shared", "copy", "empty"])),
             default: Some("shared"),
-            doc: "The data of the twin. From a list, one is drawn each time.",
+            doc: "Whether the twin uses the node's directory, a copy, or an empty one. From a list, one is drawn each time.",
         },
         FOR,
     ],

@@ -1,14 +1,13 @@
-//! Kills nodes and starts them with another version of the store. When the fault ends, they are restarted with their earlier one.
+//! Kills nodes, and starts each with a random other [version](suites.md#several-versions-of-the-store). With `back: false`,
+//! they change to the store's own version for good.
 //!
 //! ```yaml
 //! - upgrade: { target: any, for: 2s..5s }
 //! ```
 //!
-//! Nodes of two releases then run together, on each other's data. `programs` in `system` [names the
-//! versions](suites.md#several-versions-of-the-store). Each node changes to a random other one, so this is a downgrade for some.
-//! With `back: false` they change to the store's own version and keep it, as in a rolling upgrade.
-//!
 //! You see the old and the new program, and that the nodes answered. A node that refused shows its error.
+
+// Nodes of two releases run together, on each other's data, so this is a downgrade for some.
 
 use cluster::programs::OWN;
 use rand::Rng;

@@ -16,10 +16,7 @@ fn reference() -> String {
         if rule.group != group {
             group = rule.group;
             // Writing to a String cannot fail.
-            let _ = write!(
-                text,
-                "\n### `{group}`\n\n| rule | values | meaning | effect of the other values |\n|---|---|---|---|\n"
-            );
+            let _ = write!(text, "\n## `{group}`\n\n");
         }
         let value = |value: &&str| match *value == rule.default {
             true => format!("**{value}**"),
@@ -31,7 +28,7 @@ fn reference() -> String {
         }
         let _ = writeln!(
             text,
-            "| `{}` | {} | {} | {} |",
+            "* `{}` ({}): {} *Risk:* {}",
             rule.name,
             values.join(", "),
             rule.governs,

@@ -3,15 +3,14 @@
 
 - title: Checks of the history
   about: |
-    These checks read the *history*: the calls of the clients, with their answers and times. They need no
-    insight into the store. A call of unknown outcome, as after a timeout, may take effect at any later time
-    or never, and the checks allow for both. The *final reads* are made after all faults are healed.
+    These checks read the *history*: the calls of the clients, with their answers and times.
+    A call of unknown outcome, as after a timeout, may take effect at any later time
+    or never. The *final reads* are made after all faults are healed.
   checks:
     - name: linearizable
       about: >-
-        In plain words, the cluster behaves like a single copy of the data. Once a write is acknowledged, or
-        any client has read it, no read that starts later returns an older value. Calls that overlap in time
-        may take effect in either order, but one order must explain the answers of all clients.
+        The cluster behaves like a single copy of the data. Once a write is acknowledged or
+        read, no later read returns an older value. Concurrent calls may take effect in either order.
       anomaly: |
         Client A writes x = 1, and the write is acknowledged.
         Client A sends a write of x = 2, and is still waiting for the answer.
@@ -29,8 +28,7 @@
         Client B gets 1 from n3.
     - name: lost-commits
       about: >-
-        This is the check of durability. A write is lost only if no final read shows it, so one lagging
-        replica is not a loss.
+        Any final read counts, so one lagging replica is not a loss.
       see: workloads.md#lost-commits
       anomaly: |
         A client adds 7 to the set s, and the leader acknowledges it.
@@ -47,16 +45,14 @@
         Client B then reads x at n1 and gets 1.
     - name: monotonic-reads
       about: >-
-        This session guarantee allows stale reads, as long as no single client goes back in time. After a
-        call of unknown outcome, a client counts as a new one.
+        Reads may be stale. After a call of unknown outcome, a client counts as a new one.
       anomaly: |
         Client A writes x = 1 and then x = 2. Both writes are acknowledged.
         Client B reads x at n1 and gets 2.
         Client B reads x at n3 and gets 1.
     - name: read-your-writes
       about: >-
-        This session guarantee allows a client to miss the writes of others, but not its own. After a call
-        of unknown outcome, a client counts as a new one.
+        It may miss the writes of others. After a call of unknown outcome, a client counts as a new one.
       anomaly: |
         Client A writes x = 1 and then x = 2. Both writes are acknowledged.
         Client A reads x at a follower and gets 1.
@@ -78,8 +74,7 @@
         Client A resumes and writes x = 1, and the write is acknowledged.
     - name: converges
       about: >-
-        This is the promise of an eventually consistent store, so earlier reads may be stale. The check
-        runs by default if the store file has `converges`, which is the time that the replicas get to agree.
+        Earlier reads may be stale. The check runs by default if the store file has `converges`.
       see: workloads.md#eventually-consistent-stores
       anomaly: |
         While n3 is cut off, n1 acknowledges that 7 was added to the set s.
@@ -95,8 +90,7 @@
         After the healing, a final dequeue finds the queue empty.
     - name: log-order
       about: >-
-        This is the promise of a log such as a Kafka partition. Offsets may have gaps, and a poll may stop
-        early.
+        As in Kafka, offsets may have gaps, and a poll may stop early.
       see: workloads.md#limits-of-the-checks
       anomaly: |
         Client A sends the message 17, and gets the offset 5.
@@ -104,8 +98,8 @@
         Client B sends the message 18 to the same log, and also gets the offset 5.
     - name: isolation
       about: >-
-        The key `isolation` of the store file sets the level, unless the suite does. The example is write
-        skew, which serializability forbids and snapshot isolation allows.
+        The key `isolation` of the store file sets the level, unless the suite does. For example,
+        serializability forbids write skew, and snapshot isolation allows it.
       see: histories.md#transactions
       anomaly: |
         T1 finds the list x empty, and appends 1 to the list y.
@@ -122,20 +116,19 @@
         Both have read account 1 as 0, so the second write overwrites the first.
         A read finds the balances -7, 5 and 7, which add up to 5.
     - name: echoes
-      about: This is the check of Maelstrom's workload `echo`.
+      about: It comes from Maelstrom.
       anomaly: |
         A client sends an echo with the value 41.
         The node answers 40.
     - name: unique-ids
-      about: This is the check of Maelstrom's workload `unique-ids`. An id may be any value.
+      about: An id may be any value.
       anomaly: |
         Client A asks for an id, and gets 100.
         The node crashes, and restarts with an older counter.
         Client B asks the same generator for an id, and gets 100.
     - name: watch-order
       about: >-
-        A watch may lag, and may be refused. So a missing event is noticed only if the watch delivers a
-        later one.
+        A watch may lag or be refused, so a gap shows only once a later event arrives.
       anomaly: |
         Three changes of x are acknowledged with the revisions 5, 6 and 7.
         A watch of x from revision 5 delivers the revisions 5 and 7.
@@ -155,7 +148,7 @@
     they can see a bug before it harms a client. Most are rules of
     [the Raft paper](https://raft.github.io/raft.pdf). The bundled store writes a trace, and
     [your store can write one too](store-events.md#a-trace-of-your-own). Some checks also work from
-    [logs and status](store-events.md#the-checks), but then see little across restarts.
+    [logs and status](store-events.md#the-checks), but then miss most violations that span a restart.
   checks:
     - name: election-safety
       about: >-
@@ -186,7 +179,7 @@
         n1 leads term 4, and commits the entry at index 8.
         n3 becomes the leader of term 5 with a log that ends at index 7.
     - name: state-machine-safety
-      about: The entries that one node applies before and after a restart are compared too.
+      about: That also holds for one node across a restart.
       paper: figure 3
       anomaly: |
         n1 applies "x = 1" of term 4 at index 8.
@@ -255,8 +248,8 @@
         The old majority {n1, n2} shares no node with the new one {n3, n4, n5}.
     - name: lease-overlap
       about: >-
-        A paused process may write one line of its trace late. So a violation takes two answers after the
-        election that are more than `slack` apart.
+        A violation takes two such answers that are more than `slack` apart, because a paused process may
+        write one line of its trace late.
       anomaly: |
         n1 leads term 4. It is cut off, and its clock runs slowly.
         At 5.0 s, n2 becomes the leader of term 5.
@@ -272,8 +265,8 @@
         n1 becomes the leader of term 4.
     - name: keeps-promises
       about: >-
-        A broken promise does harm only if more goes wrong, so this check sees a bug sooner than a client
-        does. Faults that damage stored data violate it by their nature.
+        This finds a bug before further faults let it harm a client. Faults that damage stored data
+        violate it by their nature.
       paper: figure 2
       anomaly: |
         n2 acknowledges its log up to index 9 to the leader.
@@ -299,7 +292,7 @@
         After the healing, the commit index of n1 and n2 rises from 500 to 900.
         n3 reports the commit index 212 throughout these 30 s.
     - name: never
-      about: A line is excused during a fault of the node's disk or memory, or after damage to its data.
+      about: Such a line does not count during a fault of the node's disk or memory, or after damage to its data.
       see: store-events.md#the-checks
       anomaly: |
         The store file has `logs: { never: "out of range" }`.
@@ -321,9 +314,9 @@
     - name: recovers
       summary: After the healing, the cluster serves writes and reads, and every node comes back.
       about: >-
-        The time for that is the suite's `quiesce`, whose default is the `recovery` of the store file. A
-        node may stay down if a fault has damaged its data, or if it is no longer a member. As many nodes
-        have to serve as did before the faults.
+        The deadline is the suite's `quiesce`, which defaults to the store file's `recovery`. A
+        node may stay down if a fault has damaged its data, or if it is no longer a member. At least as many
+        nodes must serve as before the faults.
       needs: Nothing. It is part of every run that heals its faults.
       see: results.md#after-the-healing
       anomaly: |
@@ -334,7 +327,8 @@
       summary: No node crashes or exits unless a fault has caused it.
       about: >-
         A node may exit after a fault has damaged its data, after it was removed from the cluster, or while
-        the cluster waits for its `repair`. A child process counts if it dies by SIGSEGV or a similar signal, and `crashes` in the store file changes that.
+        the cluster waits for its `repair`. A child process that dies by SIGSEGV or a similar signal
+        also counts, unless the store file's `crashes` says otherwise.
       needs: Nothing. It is part of every run.
       anomaly: |
         n3 is cut off, and falls behind.
@@ -364,7 +358,7 @@
         A test fails during the partition, and pytest exits with 1.
     - name: load
       summary: The load of the store file finds no violation, and still works after the faults.
-      about: Any other exit only starts it again, because a load may lose its connection during a fault.
+      about: Only an exit code under `violation` reports one. After any other exit it is restarted, because a fault may cut its connection.
       needs: "`load` in the store file."
       see: application.md#the-load
       anomaly: |
@@ -372,7 +366,7 @@
         After a power failure, it always fails with "invalid page in block 7".
     - name: invariants
       summary: Each invariant of the store file gets its expected answer.
-      about: It must also get an answer from the recovered cluster, if it got one before the faults.
+      about: An invariant that got an answer before the faults must also get one after the recovery.
       needs: "`invariants` in the store file."
       see: application.md#invariants
       anomaly: |
@@ -382,7 +376,7 @@
 - title: Checks of a suite's expectations
   about: |
     Each [expectation](suites.md#expectations) about progress or behaviour gets a verdict of its own, from
-    the history and the traces. You write it under `expect`. The anomalies refer to the lines shown here.
+    the history and the traces. You write it under `expect`.
   checks:
     - name: live
       summary: Clients never wait longer than the bound for progress.

@@ -33,7 +33,7 @@ pub(super) struct CheckDoc {
     pub(super) about: String,
     /// What a run needs for the check. The file's text follows what the registries say.
     pub(super) needs: String,
-    /// A sequence of events that violates the check, in two to five lines.
+    /// A sequence of events that violates the check, in two to five lines. Only `list checks NAME` shows it.
     pub(super) anomaly: String,
     /// The figure or section of the Raft paper that states the rule.
     pub(super) paper: Option<String>,

@@ -20,7 +20,7 @@ use crate::interrupt::runner;
 /// The arguments of `raftcheck demo`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
-    /// The seed; random if not given
+    /// The seed of the first run; random if not given
     #[arg(long)]
     seed: Option<u64>,
     /// Where run directories go

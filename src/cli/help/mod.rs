@@ -163,7 +163,8 @@ fn with_one_name(command: Command) -> Command {
     // The harness starts nodes of every release with `--rule`, so their crates keep that name.
     let renamed = |arg: Arg| if arg.get_long() == Some("rule") { arg.long("set").alias("rule") } else { arg };
     let command = command.mut_args(renamed).mut_subcommands(with_one_name);
-    let older: String = command.get_arguments().flat_map(older_names).collect();
+    let line = |(other, usual)| format!("\n  {other} is {usual}");
+    let older: String = command.get_arguments().flat_map(other_names).map(line).collect();
     if older.is_empty() {
         return command;
     }
@@ -172,13 +173,16 @@ fn with_one_name(command: Command) -> Command {
     command.after_long_help(format!("{before}Other names, which also work:{older}"))
 }
 
-/// The lines of the footnote for one option.
-fn older_names(arg: &Arg) -> Vec<String> {
+/// Each other name of an option, with what you usually write for it.
+pub(super) fn other_names(arg: &Arg) -> Vec<(String, String)> {
     match arg.get_long() {
-        Some("json") if arg.is_hide_set() => vec!["\n  --json is --format json".to_owned()],
-        Some(name) => {
-            arg.get_aliases().into_iter().flatten().map(|old| format!("\n  --{old} is --{name}")).collect()
-        }
+        Some("json") if arg.is_hide_set() => vec![("--json".to_owned(), "--format json".to_owned())],
+        Some(name) => arg
+            .get_aliases()
+            .into_iter()
+            .flatten()
+            .map(|old| (format!("--{old}"), format!("--{name}")))
+            .collect(),
         None => Vec::new(),
     }
 }

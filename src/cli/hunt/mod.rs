@@ -69,7 +69,7 @@ pub(super) struct Args {
     /// Begin each episode with an older version of the store, and upgrade the nodes one by one. Name its program, or each setting in which it differs
     #[arg(long, value_name = "PROGRAM|NAME=VALUE")]
     upgrade_from: Vec<String>,
-    /// Replace a setting of the store, or a protocol rule of the bundled node
+    /// Replace a setting of the store (see `raftcheck list rules` for the bundled one)
     #[arg(long, value_name = "NAME=VALUE")]
     set: Vec<String>,
     /// Hunt with the suite on this store
@@ -78,7 +78,7 @@ pub(super) struct Args {
     /// The cell of the suite's matrix
     #[arg(long, value_name = "NAME")]
     cell: Option<String>,
-    /// The seed of the first episode; random if not given
+    /// The seed of the first run; random if not given
     #[arg(long)]
     seed: Option<u64>,
     /// The number of nodes in every episode
@@ -93,16 +93,16 @@ pub(super) struct Args {
     /// Shrink a violation at once
     #[arg(long)]
     shrink: bool,
-    /// Take only this share of the seeds, such as 2/5, in one job of a CI matrix. `auto` asks Slurm, GitLab, Buildkite or CircleCI; on Kubernetes, write auto/5
+    /// Take only this share of the seeds, such as 2/5. `auto` asks Slurm, GitLab, Buildkite or CircleCI; on Kubernetes, write auto/5
     #[arg(long, value_name = "I/N|auto", default_value = "1/1")]
     part: Part,
-    /// Join the results of parts instead of searching. Name their hunt-*.json files, or folders that hold them
+    /// Join the results of parts, and run nothing. Name their JSON files, or folders that hold them
     #[arg(long, value_name = "FILE|DIR", num_args = 1.., conflicts_with_all = ["subject", "set", "part", "shrink"])]
     merge: Vec<PathBuf>,
-    /// The folder that keeps the suites which have failed. They are tried first. By default it is raftcheck-found, here or near the store file
+    /// The folder of the suites that hunts have kept. Those of the same store and settings run first. By default it is raftcheck-found, here or near the store file
     #[arg(long, value_name = "DIR")]
     found: Option<PathBuf>,
-    /// Do not try those suites first
+    /// Do not run the suites of --found
     #[arg(long)]
     no_found: bool,
     /// Do not use what the earlier hunts in the --out folder have measured and tried
@@ -130,7 +130,7 @@ struct Common {
     /// Where run directories go
     #[arg(long, value_name = "DIR", default_value = "raftcheck-runs")]
     out: PathBuf,
-    /// How to print
+    /// How to print results
     #[arg(long, value_enum, default_value = "human")]
     format: Format,
 }

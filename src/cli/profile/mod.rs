@@ -84,7 +84,7 @@ pub(super) struct Args {
     /// Mark cells as documented or as suspected bugs, with the notes in this file
     #[arg(long, value_name = "FILE")]
     notes: Option<PathBuf>,
-    /// Ask only this share of the cells, such as 2/5. `auto` asks Slurm, GitLab, Buildkite or CircleCI; on Kubernetes, write auto/5
+    /// Do only this share of the work, such as 2/5. `auto` asks Slurm, GitLab, Buildkite or CircleCI; on Kubernetes, write auto/5
     #[arg(long, value_name = "I/N|auto")]
     part: Option<Part>,
     /// Run nothing. Join parts, or saved profiles side by side, and write the result to --out

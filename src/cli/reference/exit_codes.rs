@@ -8,7 +8,7 @@ use super::head;
 
 pub(in crate::cli) fn page() -> String {
     let sources = "`harness/util/src/exit.rs` and `src/cli/reference/exit_codes.md.in`";
-    let row = |exit: Exit| format!("| {} | {} | {} |", exit.code(), exit.summary(), exit.meaning());
+    let row = |exit: Exit| format!("| {} | {} |", exit.code(), exit.meaning());
     let mut ranked = Exit::ALL;
     ranked.sort_by_key(|exit| Reverse(exit.rank()));
     let body = include_str!("exit_codes.md.in")

@@ -1,101 +1,102 @@
-//! The reference of the faults as a Markdown page, from the files that implement them.
+//! The settings of the faults and the workloads as a Markdown page, from the files that implement them.
 //!
 //! Invariant: nothing about a single fault is written here; a fault that is added is on the page. A test compares
 //! `docs/reference/fault-settings.md` with it.
 
-use std::collections::BTreeSet;
-use std::fmt::Write as _;
+use std::collections::BTreeMap;
 
-use checker::params::{Param, Params, Setting, SettingType};
+use checker::params::{Param, Setting};
 use nemesis::fault::FaultKind;
 use nemesis::faults::registry;
+use suite::Vocabulary;
 
-use super::{SETTINGS_HEADER, head, section_links, setting_row};
+use super::{head, settings, shared};
 
 const INTRODUCTION: &str = "\
-Use a fault in the `mix` of a suite, with an optional `weight`, or in a step `fault`.
-[faults.md](faults.md) lists them by family, and explains how several combine.
+Use a fault in the `mix` of a suite, or in a step `fault`. [faults.md](faults.md) lists them by family.
+The settings of [the workloads](#workloads) come last.
 
-The targets `leader` and `follower` need a store that reports its leader.
+* A node that a fault has taken down is restarted when the fault ends.
+* A run records what each fault did, such as the number of dropped frames. A fault that touched nothing has had no effect.
+* After damage to its data, a node may refuse to start. That is correct, and is reported.
+* If Raft is not safe against a fault, a suite with it usually expects a violation.
+
+## Shared settings
+
+Defaults are bold. Each fault names the shared settings that it takes, with its own default if that differs. From a list, one item is drawn each time,
+unless the setting says otherwise. A share is a number from 0 to 1, or a percentage.
+
+A target is a node's name, `leader`, `follower`, `any`, `majority`, `minority`, `all` or `healed`. `leader` and `follower` need a store that reports its leader.
+
 ";
 
-/// A setting that at least this many faults share is described once, at the top.
-const COMMON_FROM: usize = 10;
+const REQUIREMENTS: &str = "
+## What the faults need
 
-pub(in crate::cli) fn page() -> String {
-    let head = head("Reference of the faults", "faults", "the files in `nemesis/src/faults/`");
-    let links = section_links(registry().iter().map(|kind| kind.name));
-    let rows: Vec<String> = registry().iter().flat_map(|kind| kind.settings).map(setting_row).collect();
-    let is_common = |one: &&String| rows.iter().filter(|other| other == one).count() >= COMMON_FROM;
-    let common: BTreeSet<&str> = rows.iter().filter(is_common).map(String::as_str).collect();
-    let table: String = common.iter().copied().collect();
-    let mut page = format!("{head}{INTRODUCTION}\n{links}\n\n## Common settings\n\n{SETTINGS_HEADER}{table}");
+| requirement | faults |
+|---|---|
+";
+
+const WORKLOADS: &str = "
+## Workloads
+
+[workloads.md](workloads.md) explains what each one tests. They share these settings:
+
+";
+
+pub(in crate::cli) fn page(vocabulary: &Vocabulary) -> String {
+    let sources = "`nemesis/src/faults/` and `workloads/src/`";
+    head("The settings of faults and workloads", "faults", sources) + &faults() + &workloads(vocabulary)
+}
+
+fn faults() -> String {
+    let all: Vec<Setting> = registry().iter().flat_map(|kind| kind.settings).copied().collect();
+    let shared = shared(&all);
+    let mut text = INTRODUCTION.to_owned();
+    text.extend(shared.iter().map(settings::item));
+    text += &requirements();
     for kind in registry() {
-        let (does, proof) = kind.page_and_proof();
-        let settings = settings(kind.settings, &common);
-        let needs = needs(kind);
-        // Writing to a String cannot fail.
-        let _ = write!(
-            page,
-            "\n## {}\n\n{}\n\n{settings}**Needs** {needs}\n\n**Proof.** {}\n",
-            kind.name,
-            does.trim_end(),
-            proof.trim_end()
-        );
-    }
-    page
-}
-
-/// A table of the fault's own settings, and the names of its common ones.
-fn settings(settings: &[Setting], common: &BTreeSet<&str>) -> String {
-    let mut own = String::new();
-    let mut names = Vec::new();
-    for setting in settings {
-        let row = setting_row(setting);
-        if common.contains(row.as_str()) {
-            names.push(format!("`{}`", setting.name));
-        } else {
-            own += &row;
-        }
-    }
-    let mut text = if own.is_empty() { own } else { format!("{SETTINGS_HEADER}{own}\n") };
-    if !names.is_empty() {
-        let _ = write!(text, "[Common settings](#common-settings): {}.\n\n", names.join(", "));
+        // A run shows its own proof, so the page leaves that paragraph out.
+        let (does, _) = kind.page_and_proof();
+        text += &format!("\n## {}\n\n{does}{}", kind.name, settings::list(kind.settings, &shared));
     }
     text
 }
 
-/// The requirements on the system or the host, in one sentence, followed by the extra requirements of single settings.
-fn needs(kind: &FaultKind) -> String {
+fn workloads(vocabulary: &Vocabulary) -> String {
+    let entries = || vocabulary.workloads.iter().map(|workload| &workload.entry);
+    let all: Vec<Setting> = entries().flat_map(|entry| entry.settings).copied().collect();
+    let shared = shared(&all);
+    let mut text = WORKLOADS.to_owned();
+    text.extend(shared.iter().map(settings::item));
+    for entry in entries() {
+        text += &format!("\n### {}\n{}", entry.name, settings::list(entry.settings, &shared));
+    }
+    text
+}
+
+/// Each requirement on the store or the host, with the faults that have it.
+fn requirements() -> String {
+    let mut faults = BTreeMap::<&str, Vec<String>>::new();
+    for (need, fault) in registry().iter().flat_map(needs) {
+        faults.entry(need).or_default().push(format!("`{fault}`"));
+    }
+    let rows = faults.iter().map(|(need, faults)| format!("| {need} | {} |\n", faults.join(", ")));
+    REQUIREMENTS.to_owned() + &rows.collect::<String>()
+}
+
+/// The requirements of a fault with its defaults, and those that a single setting adds. Each comes with the YAML that has it.
+fn needs(kind: &FaultKind) -> Vec<(&'static str, String)> {
     let defaults = suite::defaults(kind.settings);
-    let always: BTreeSet<&str> = (kind.needs)(&defaults).in_words().into_iter().collect();
-    let mut text = match always.is_empty() {
-        true => "nothing but the sandbox.".to_owned(),
-        false => format!("{}.", always.iter().copied().collect::<Vec<_>>().join("; ")),
-    };
+    let always = (kind.needs)(&defaults).in_words();
+    let mut needs: Vec<_> = always.iter().map(|need| (*need, kind.name.to_owned())).collect();
     for setting in kind.settings {
-        for word in words(setting.kind) {
-            let with = (kind.needs)(&changed(&defaults, setting.name, word)).in_words();
-            let more: Vec<&str> = with.into_iter().filter(|need| !always.contains(need)).collect();
-            if !more.is_empty() {
-                let _ = write!(text, " `{}: {word}` needs {}.", setting.name, more.join("; "));
-            }
+        for word in settings::words(setting.kind) {
+            let mut params = defaults.clone();
+            params.0.insert(setting.name.to_owned(), Param::Text((*word).to_owned()));
+            let more = (kind.needs)(&params).in_words().into_iter().filter(|need| !always.contains(need));
+            needs.extend(more.map(|need| (need, format!("{}: {{ {}: {word} }}", kind.name, setting.name))));
         }
     }
-    text
-}
-
-/// The words that may stand after a setting.
-fn words(kind: SettingType) -> &'static [&'static str] {
-    match kind {
-        SettingType::Word(words) => words,
-        SettingType::List(inner) => words(*inner),
-        _ => &[],
-    }
-}
-
-fn changed(params: &Params, name: &str, word: &str) -> Params {
-    let mut params = params.clone();
-    params.0.insert(name.to_owned(), Param::Text(word.to_owned()));
-    params
+    needs
 }

@@ -7,19 +7,11 @@ pub(super) mod checks;
 pub(super) mod commands;
 pub(super) mod exit_codes;
 pub(super) mod faults;
-
-use checker::params::Setting;
-
-use super::setting_text::{REQUIRED, form};
-
-const SETTINGS_HEADER: &str = "| setting | value | default | meaning |\n|---|---|---|---|\n";
+mod settings;
 
 /// The title of a page, and a comment that sends its editors to the sources.
 fn head(title: &str, topic: &str, sources: &str) -> String {
-    format!(
-        "# {title}\n\n<!-- Written by `raftcheck list {topic} --markdown` from {sources}. \
-         Change those, not this page. -->\n\n"
-    )
+    format!("# {title}\n\n<!-- Written by `raftcheck list {topic} --markdown` from {sources}. -->\n\n")
 }
 
 /// Links to the sections of these names on the same page.
@@ -32,11 +24,17 @@ fn code_block(language: &str, text: &str) -> String {
     format!("```{language}\n{}\n```\n", lines.join("\n"))
 }
 
-fn setting_row(setting: &Setting) -> String {
-    let value = form(setting.kind).replace('|', "\\|");
-    let default = match setting.default {
-        Some(value) => format!("`{value}`"),
-        None => REQUIRED.to_owned(),
-    };
-    format!("| `{}` | {value} | {default} | {} |\n", setting.name, setting.doc)
+/// A setting or an option that several sections of a page may have. The page then explains it only once.
+trait Shareable: Clone {
+    fn name(&self) -> &str;
+    fn means_the_same(&self, other: &Self) -> bool;
+}
+
+/// The items that occur more than once. If a name has several meanings, only the most frequent one is shared.
+fn shared<T: Shareable>(all: &[T]) -> Vec<T> {
+    let count = |item: &T| all.iter().filter(|other| item.means_the_same(other)).count();
+    let mut shared: Vec<T> = all.iter().filter(|item| count(item) > 1).cloned().collect();
+    shared.sort_by(|one, other| one.name().cmp(other.name()).then_with(|| count(other).cmp(&count(one))));
+    shared.dedup_by(|one, other| one.name() == other.name());
+    shared
 }

@@ -70,10 +70,10 @@ pub(super) struct Args {
     /// Run only this cell of the suites' matrices; may be given several times
     #[arg(long, value_name = "NAME")]
     cell: Vec<String>,
-    /// Make only this share of the runs, such as 2/5. `auto` asks Slurm, GitLab, Buildkite or CircleCI; on Kubernetes, write auto/5
+    /// Do only this share of the work, such as 2/5. `auto` asks Slurm, GitLab, Buildkite or CircleCI; on Kubernetes, write auto/5
     #[arg(long, value_name = "I/N|auto", conflicts_with = "keep_running")]
     part: Option<Part>,
-    /// Join the results of parts instead of running. Name their run-*.json files, or folders that hold them
+    /// Join the results of parts, and run nothing. Name their JSON files, or folders that hold them
     #[arg(long, value_name = "FILE|DIR", num_args = 1..)]
     #[arg(conflicts_with_all = ["paths", "command", "part", "store", "set", "cell", "seed", "runs", "dry_run"])]
     merge: Vec<PathBuf>,
@@ -101,10 +101,10 @@ pub(super) struct Args {
     /// Speed up the clocks of the nodes and all durations of the suites by this factor, such as 10x
     #[arg(long, value_parser = suite::speed)]
     speed: Option<u32>,
-    /// The folder of suites that `hunt` has kept. Those of the same store and settings run first. By default it is raftcheck-found, here or near the store file
+    /// The folder of the suites that hunts have kept. Those of the same store and settings run first. By default it is raftcheck-found, here or near the store file
     #[arg(long, value_name = "DIR")]
     found: Option<PathBuf>,
-    /// Do not run those suites
+    /// Do not run the suites of --found
     #[arg(long)]
     no_found: bool,
     /// Write every packet and its fate to network.pcapng in the run directory

@@ -55,7 +55,7 @@ pub(super) struct Args {
     /// The number of further hosts, for nodes that you add later
     #[arg(long, value_name = "N", default_value = "0")]
     spares: u16,
-    /// Replace a setting of the store
+    /// Replace a setting of the store (see `raftcheck list rules` for the bundled one)
     #[arg(long, value_name = "NAME=VALUE")]
     set: Vec<String>,
     /// Make only these checks, and not all that fit
@@ -87,10 +87,10 @@ pub(super) struct Args {
     no_prompt: bool,
     #[command(flatten)]
     output: Output,
-    /// Open a prompt on it, or run COMMAND in its clients' network
+    /// Open a prompt on the running cluster, or run COMMAND in its clients' network
     #[arg(long, help_heading = "With a cluster that is up")]
     attach: bool,
-    /// Take this step, or any other line of the prompt; may be repeated
+    /// Send that cluster this step, or any other line of the prompt; may be repeated
     #[arg(
         long = "do",
         value_name = "STEP",
@@ -98,7 +98,7 @@ pub(super) struct Args {
         help_heading = "With a cluster that is up"
     )]
     steps: Vec<String>,
-    /// Its socket, if several clusters are up
+    /// The socket of that cluster, if several clusters are up
     #[arg(long, value_name = "PATH", help_heading = "With a cluster that is up")]
     socket: Option<PathBuf>,
     /// Run this in the clients' network, instead of the prompt. Its exit code is a check

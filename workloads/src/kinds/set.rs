@@ -40,7 +40,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
             name: "mix",
             kind: SettingType::Weights(&WORDS),
             default: Some("{ add: 9, members: 1 }"),
-            doc: "How often each function is called, relative to the other.",
+            doc: "How often each function is called, relative to the others. A function that is not listed is not called.",
         },
     ],
     functions,

@@ -5,40 +5,39 @@ use super::super::switch::{Millis, RuleValue, Toggle, switch};
 group! {
     /// Clients, their sessions, and what is applied when.
     ClientRules {
-        /// Where the store keeps the table that recognises repeated commands.
+        /// Where repeated commands are recognised.
         dedup_sessions: DedupSessions = DedupSessions::Replicated,
-            "A command that a client repeats takes effect twice. With `leader_memory`, that happens only after a change of leader.";
-        /// The clock that ends an unused session.
+            "A retry takes effect twice. With `leader_memory`, that needs a failover.";
+        /// The clock that ends idle sessions.
         session_expiry: SessionExpiry = SessionExpiry::LogTime,
-            "With `local_clock`, the replicas that have forgotten a session run a repeated command again. With `none`, only \
-             the number of sessions is limited.";
-        /// How long a session is kept after its last use.
+            "With `local_clock`, some replicas apply a retry again. With `none`, only the number of sessions is limited.";
+        /// How long an idle session is kept.
         session_timeout: Millis = Millis(3_600_000),
-            "If a client retries after this time, its command is refused.";
-        /// The clock that ends a key with a time to live.
+            "A later retry is refused.";
+        /// The clock that expires keys.
         ttl_clock: TtlClock = TtlClock::LogTime,
-            "A key expires at another index on each replica, so the replicas differ.";
-        /// The reply to an accepted request whose outcome is not known.
+            "Replicas differ, because keys expire at different indexes.";
+        /// The reply if the outcome is unknown.
         timeout_reply: TimeoutReply = TimeoutReply::Unknown,
-            "A write is reported as failed, and takes effect later.";
-        /// How a node handles a write if it is not the leader.
+            "A write that is reported as failed takes effect later.";
+        /// How a follower handles writes.
         forward_writes: ForwardWrites = ForwardWrites::Redirect,
-            "`proxy` is safe, but the node then retries too. See `client_retry`.";
-        /// The sequence number that a node uses when it retries a forwarded write (`forward_writes: proxy`).
+            "With `proxy`, safety depends on `client_retry`.";
+        /// The sequence number with which a proxy retries.
         client_retry: ClientRetry = ClientRetry::SameSeq,
-            "A write takes effect twice if its answer was lost.";
-        /// The leader that a node names in a redirect.
+            "A write takes effect twice.";
+        /// The leader that a redirect names.
         leader_hint: LeaderHint = LeaderHint::DropOnTermChange,
-            "Nodes that remember old leaders send clients back and forth.";
-        /// Whether replicas compare the hashes of their states.
+            "Outdated hints send clients in circles.";
+        /// Whether replicas compare state hashes.
         periodic_hash_check: Toggle = Toggle::On,
-            "A replica with a wrong state is not noticed. It serves reads, and may become the leader.";
-        /// The input, other than the log, that affects the results of the state machine.
+            "A diverged replica serves reads unnoticed.";
+        /// What affects the state besides the log.
         apply_nondeterminism: ApplyNondeterminism = ApplyNondeterminism::None,
-            "Replicas differ, although they have applied the same entries.";
-        /// The reaction of a node to a panic while it applies an entry.
+            "Replicas with equal logs differ.";
+        /// The reaction to a panic in the state machine.
         on_apply_panic: OnApplyPanic = OnApplyPanic::StopNode,
-            "A replica that skips the entry differs from the replicas that apply it.";
+            "A replica that skips the entry diverges.";
     }
 }
 

@@ -7,31 +7,31 @@ group! {
     CommitRules {
         /// Whether a leader counts copies only for entries of its own term.
         commit_only_current_term: bool = true,
-            "A committed entry of an older term is overwritten (figure 8 of the paper).";
+            "A committed entry is overwritten (figure 8 of the paper).";
         /// Whether a new leader appends an empty entry.
         noop_on_election: bool = true,
-            "Until the next write, entries of earlier terms stay uncommitted and reads wait.";
-        /// How a new leader handles entries above its commit index.
+            "Commits and reads wait for the next write.";
+        /// What a new leader does with entries above its commit index.
         uncommitted_on_election: UncommittedOnElection = UncommittedOnElection::Keep,
-            "An acknowledged entry is lost if the new leader has not yet heard of its commit.";
-        /// The commit index that a heartbeat carries.
+            "Acknowledged entries are lost.";
+        /// The commit index in a heartbeat.
         heartbeat_commit: HeartbeatCommit = HeartbeatCommit::MinMatch,
-            "The follower commits entries that differ from the leader's.";
-        /// When a leader counts its own copy of an entry.
+            "A follower commits entries that differ from the leader's.";
+        /// When a leader counts its own copy.
         leader_counts_self: LeaderCountsSelf = LeaderCountsSelf::AfterFsync,
-            "An acknowledged entry is on too few disks, so a crash loses it.";
-        /// When a node applies an entry to the state machine.
+            "A crash loses an acknowledged entry.";
+        /// When an entry is applied.
         apply_at: ApplyAt = ApplyAt::Commit,
-            "Reads see writes that are never committed. The replicas keep these writes.";
-        /// When a write is acknowledged. The early values apply only to writes whose result does not depend on the state.
+            "Replicas keep writes that are never committed.";
+        /// When a write is acknowledged, unless its result depends on the state.
         ack_at: AckAt = AckAt::Commit,
-            "An acknowledged write is lost together with the leader, or with one follower.";
-        /// The reaction of a follower to a lower commit index than its own.
+            "A crash loses an acknowledged write.";
+        /// How a follower treats a lower commit index.
         follower_commit: FollowerCommit = FollowerCommit::OnlyRises,
-            "The commit index of a follower falls.";
-        /// How a leader sorts the match indexes to find the middle one.
+            "Its commit index falls.";
+        /// How a leader sorts the match indexes.
         match_order: MatchOrder = MatchOrder::Sorted,
-            "With more than three voters, an entry is committed without a quorum.";
+            "With over three voters, it commits without a quorum.";
     }
 }
 

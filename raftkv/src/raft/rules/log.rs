@@ -5,42 +5,42 @@ use super::super::switch::{Count, RuleValue, Toggle, switch};
 group! {
     /// Replication of the log.
     LogRules {
-        /// Whether a follower compares the term of the entry before the new entries.
+        /// Whether a follower compares the term of the preceding entry.
         consistency_check: bool = true,
-            "Two logs with the same last entry can differ before that entry. A gap is still refused.";
+            "Logs with the same last entry can differ before it.";
         /// When a follower truncates its log.
         append_conflict: AppendConflict = AppendConflict::OnConflict,
-            "With `truncate_always`, an old message removes acknowledged entries. With `trust_after_base`, conflicting entries stay.";
-        /// The index that a leader counts as replicated after a successful reply.
+            "`truncate_always` removes acknowledged entries. `trust_after_base` keeps conflicting ones.";
+        /// The index that counts as replicated after a reply.
         match_from: MatchFrom = MatchFrom::Ack,
-            "The leader counts entries that the follower does not have.";
-        /// How far a follower follows the leader's commit index.
+            "The leader counts entries that the follower lacks.";
+        /// How far a follower commits.
         follower_commit_cap: FollowerCommitCap = FollowerCommitCap::LastNew,
-            "The follower commits entries that differ from the leader's.";
-        /// How a leader finds the last entry that a follower shares with it.
+            "It commits entries that differ from the leader's.";
+        /// How a leader finds the last shared entry.
         backtrack: Backtrack = Backtrack::TermHint,
-            "With `one`, the repair of a long conflicting log takes a round trip for each entry.";
-        /// Whether waiting entries travel in one message.
+            "`one` takes a round trip for each conflicting entry.";
+        /// Whether waiting entries share a message.
         batching: Toggle = Toggle::On,
-            "Each entry needs its own message and reply. This is safe, but slower.";
-        /// Whether a leader sends more entries before it has the last reply.
+            "Each entry needs its own message.";
+        /// Whether a leader sends without awaiting replies.
         pipelining: Toggle = Toggle::On,
-            "Each message needs a round trip. This is safe, but slower.";
-        /// The largest size of an entry, in bytes.
+            "Each message needs a round trip.";
+        /// The largest size of an entry.
         max_entry_bytes: Count = Count(1 << 20),
-            "A large entry delays later messages on its connection, including heartbeats. A long transfer can then cause an election.";
-        /// Whether a leader limits the messages and bytes on their way to a follower.
+            "A large entry delays heartbeats, and can cause an election.";
+        /// Whether a leader limits unanswered messages and bytes.
         flow_control: Toggle = Toggle::On,
             "A slow follower makes the leader's memory grow.";
         /// The most entries in one message.
         max_entries_per_append: Count = Count(1024),
-            "A small number is safe, but slows replication down.";
-        /// The most unanswered messages with entries for each follower.
+            "A small number slows replication.";
+        /// The most unanswered messages for each follower.
         max_inflight: Count = Count(256),
-            "A small number is safe, but slows replication down.";
-        /// Whether a node keeps uncommitted entries when it hears of a new term.
+            "A small number slows replication.";
+        /// Whether uncommitted entries survive a new term.
         log_on_new_term: LogOnNewTerm = LogOnNewTerm::Keep,
-            "Acknowledged entries are lost, although their leader has committed them.";
+            "Entries that the leader has committed are lost.";
     }
 }
 

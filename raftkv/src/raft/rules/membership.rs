@@ -6,55 +6,51 @@ use super::super::switch::{Count, RuleValue, switch};
 group! {
     /// The members that count for a quorum, and changes of membership.
     MembershipRules {
-        /// How many of the N members elect a leader (E), and how many commit an entry (R).
+        /// How many of N members elect (E) and commit (R).
         quorum: QuorumSizes = QuorumSizes::MAJORITIES,
             "A term can have two leaders unless 2E > N. Commits can be lost unless E + R > N. Larger quorums survive fewer failures.";
-        /// How many members must confirm a leader for a read.
+        /// How many members confirm a read.
         read_confirm_quorum: ReadConfirmQuorum = ReadConfirmQuorum::Auto,
-            "With fewer than N - E + 1, the leader may not notice a newer leader. Reads are then stale.";
-        /// How the cluster moves from one configuration to the next.
+            "With fewer than N - E + 1, reads can be stale.";
+        /// How the configuration changes.
         membership: Membership = Membership::Single,
-            "With `direct`, the old and the new members can form majorities without a common node.";
-        /// The moment from which a configuration counts.
+            "`direct` allows disjoint majorities.";
+        /// When a configuration counts.
         config_effective: ConfigEffective = ConfigEffective::OnAppend,
-            "A node counts the old members until it has applied the change. A cluster of two cannot safely remove one node.";
-        /// Whether a leader commits an entry of its own term before it changes the members.
+            "A cluster of two cannot safely remove a node.";
+        /// Whether a leader commits in its term before it changes members.
         config_requires_current_term_commit: bool = true,
-            "An uncommitted change of an older term can win later. Its majority may share no node with the current one (the \
-             bug of 2015).";
-        /// Whether a change of members waits until the previous change is committed.
+            "An older change wins with a disjoint majority (the bug of 2015).";
+        /// Whether a change waits until the previous one is committed.
         config_one_at_a_time: bool = true,
-            "Configurations that are two changes apart can have majorities without a common node.";
+            "Majorities can be disjoint.";
         /// When a removed leader steps down.
         step_down_when_removed: StepDownWhenRemoved = StepDownWhenRemoved::OnCommit,
-            "If it steps down before the commit, no other node may be able to commit the removal. With `never`, a node \
-             outside the cluster leads.";
-        /// Whether a new member gets the log before it counts.
+            "If it steps down before the commit, the removal may stall. With `never`, a non-member leads.";
+        /// Whether a new member catches up before it counts.
         learners: bool = true,
-            "A new member makes the majority larger before it can acknowledge entries. So writes wait.";
-        /// The log entries that a learner must have before it becomes a voter.
+            "Writes wait for the new member.";
+        /// What a learner needs to become a voter.
         promote_check: PromoteCheck = PromoteCheck::CaughtUp,
-            "A new member makes the majority larger before it can acknowledge entries, as without learners.";
-        /// The part of the log that a witness keeps. A witness is a voter without a state machine.
+            "Writes wait for the new voter.";
+        /// What a witness, a voter without a state machine, keeps of the log.
         witness: Witness = Witness::None,
-            "`vote_only` forgets acknowledged entries, so commits are lost. `log_meta` cannot help to restore data.";
+            "`vote_only` loses commits. `log_meta` cannot restore data.";
         /// Whether a witness may lead for a while.
         witness_can_lead: bool = false,
-            "With `true`, a witness can pass the latest entries on if no other node has them.";
-        /// Whether a node applies a committed configuration before it asks for votes.
+            "With `false`, it cannot pass on entries that no other node has.";
+        /// Whether a candidate first applies committed configurations.
         campaign_guard_unapplied: bool = true,
-            "With `config_effective=on_apply`, a candidate asks the members of an old configuration. One term can then have \
-             two leaders.";
-        /// Whether a node may ask for votes although its log says that it is no member.
+            "With `config_effective=on_apply`, two leaders are elected.";
+        /// Whether a node may campaign although its log says that it is no member.
         campaign_when_not_in_config: bool = true,
-            "The cluster can stall. The only node that could commit the removal of a leader never leads again.";
-        /// Whether a node returns to the previous configuration when the entry of the current one is removed.
+            "The removal of a leader can stall the cluster.";
+        /// Whether a truncated configuration is undone.
         config_rollback: bool = true,
-            "The node uses a set of members that was never committed.";
+            "A node uses a configuration that was never committed.";
         /// How a candidate knows that a configuration is committed.
         campaign_guard_by: CampaignGuardBy = CampaignGuardBy::Log,
-            "With `config_effective=on_apply`, a restarted node asks the members of an old configuration. One term can then \
-             have two leaders.";
+            "With `config_effective=on_apply`, a restart can elect two leaders.";
     }
 }
 

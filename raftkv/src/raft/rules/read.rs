@@ -7,41 +7,40 @@ group! {
     ReadRules {
         /// How reads are answered.
         read_mode: ReadMode = ReadMode::ReadIndex,
-            "With `local` and `follower_local`, a deposed leader or a lagging follower answers with stale values. `lease` \
-             depends on clocks.";
-        /// The proof that a leader still leads, before it answers a read.
+            "`local` and `follower_local` return stale values. `lease` depends on clocks.";
+        /// How a leader proves its leadership for a read.
         read_index_confirm: ReadIndexConfirm = ReadIndexConfirm::FreshRound,
-            "A deposed leader answers with stale values.";
-        /// Whether reads wait until an entry of the leader's term is committed.
+            "A deposed leader returns stale values.";
+        /// Whether reads wait for a commit in the leader's term.
         read_index_requires_current_term_commit: bool = true,
-            "The reads of a new leader miss the last writes that the old leader acknowledged.";
-        /// Whether a read waits until the state machine has applied its index.
+            "A new leader misses acknowledged writes.";
+        /// Whether a read waits until its index is applied.
         read_wait_apply: bool = true,
-            "Reads miss the writes that the node has not applied yet.";
-        /// Whether waiting reads share one round of heartbeats.
+            "Reads miss acknowledged writes.";
+        /// Whether waiting reads share a round of heartbeats.
         read_batch: Toggle = Toggle::On,
-            "Each read needs its own round. This is safe, but slower.";
-        /// How long a lease lasts. It begins when the leader sends its heartbeats.
+            "Each read needs its own round.";
+        /// How long a lease lasts from the sending of heartbeats.
         lease_duration: LeaseDuration = LeaseDuration::Auto,
-            "If the lease outlasts the promise of the followers, a deposed leader answers with stale values.";
-        /// The largest expected ratio between the speeds of two clocks.
+            "If it outlasts the followers' promise, a deposed leader returns stale values.";
+        /// The largest expected ratio of clock speeds.
         lease_clock_drift_bound: DriftBound = DriftBound(1100),
-            "If the leader's clock is slower than that, the leader answers with stale values after its lease has ended.";
+            "A leader with a slower clock returns stale values.";
         /// The clock that measures a lease.
         lease_clock: LeaseClock = LeaseClock::Boottime,
-            "A lease can last too long. `monotonic` stands still while a machine is suspended, and `wall` can be set back.";
-        /// Whether a leader gives its lease up before it hands leadership over.
+            "`monotonic` stops during a suspend, and `wall` can be set back, so leases last too long.";
+        /// Whether a transfer ends the lease first.
         lease_revoke_on_transfer: bool = true,
-            "The successor is elected during the lease, and the old leader answers with stale values.";
-        /// Whether a read waits until the node has applied the highest index that the client has seen.
+            "The old leader returns stale values.";
+        /// Whether a read waits for the highest index that its client has seen.
         session_index: Toggle = Toggle::Off,
-            "This is a guard for local reads. Without it, a client that changes nodes can read older states, and miss its own writes.";
-        /// How long a read may wait for its confirmation, and for the state that it needs.
+            "Without it, local reads can go back in time.";
+        /// How long a read may wait.
         read_timeout: Millis = Millis(1000),
-            "A long timeout keeps the clients of a lagging follower waiting.";
-        /// Whether a follower redirects a read to the leader if it cannot answer in time, or at all.
+            "A lagging follower keeps its clients waiting.";
+        /// Whether a follower redirects reads that it cannot answer.
         read_redirect: bool = true,
-            "The clients of a follower without a leader wait for the timeout, and get no value.";
+            "Its clients time out.";
     }
 }
 

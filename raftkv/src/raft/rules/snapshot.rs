@@ -5,46 +5,45 @@ use super::super::switch::{RuleValue, switch};
 group! {
     /// Snapshots and compaction.
     SnapshotRules {
-        /// When a node takes a snapshot by itself. `outgrown` compares the log with the size of the last snapshot.
+        /// When snapshots are taken. `outgrown` compares the log's size with the last snapshot's.
         snapshot: SnapshotEvery = SnapshotEvery::Outgrown,
-            "With `off`, the log and the time of a restart grow without limit. Frequent snapshots cost disk and processor time.";
-        /// How many entries stay after a snapshot, for followers that lag a little.
+            "With `off`, the log grows without limit. Frequent snapshots cost disk and processor time.";
+        /// How many entries stay after a snapshot.
         log_keep: LogKeep = LogKeep(5_000),
-            "With few entries, lagging followers load the whole state again and again.";
-        /// The last entry that a snapshot includes.
+            "With few entries, lagging followers keep needing snapshots.";
+        /// The last entry of a snapshot.
         snapshot_at: SnapshotAt = SnapshotAt::Applied,
-            "The state includes entries that were never committed, and cannot be rolled back.";
-        /// The data that a snapshot holds in addition to the keys.
+            "The state includes uncommitted entries.";
+        /// What a snapshot holds besides keys.
         snapshot_contents: SnapshotContents = SnapshotContents::Full,
-            "`no_config` and `latest_config` allow two majorities. With `no_sessions`, a retried command counts twice. With \
-             `no_term`, no later entry passes the consistency check.";
-        /// How a snapshot file is written.
+            "`no_sessions` applies retries twice, and `no_term` blocks replication. `no_config` and `latest_config` allow two majorities.";
+        /// How a snapshot is written.
         snapshot_write: SnapshotWrite = SnapshotWrite::Full,
             "A crash leaves neither the old snapshot nor the new one.";
-        /// Whether a node verifies the checksum of a snapshot when it loads it.
+        /// Whether a snapshot's checksum is verified.
         snapshot_checksum: bool = true,
-            "A flipped bit on the disk becomes part of the state.";
-        /// Whether a follower ignores a snapshot that ends at or before its commit index.
+            "A flipped bit enters the state.";
+        /// Whether a follower ignores outdated snapshots.
         snapshot_install_guard: bool = true,
-            "A delayed snapshot makes the follower lose acknowledged entries.";
-        /// Whether a follower keeps the matching entries after an installed snapshot.
+            "A delayed snapshot erases acknowledged entries.";
+        /// Whether matching entries after an installed snapshot stay.
         snapshot_install_keep_suffix: bool = true,
-            "The follower forgets acknowledged entries that come after the snapshot.";
-        /// How a snapshot is sent to a follower.
+            "Acknowledged entries are forgotten.";
+        /// How a snapshot is sent.
         snapshot_transfer: SnapshotTransfer = SnapshotTransfer::ChunkedVerified,
-            "Parts of two snapshots are mixed into a state that never existed.";
+            "Parts of two snapshots are mixed.";
         /// The thread that writes a snapshot.
         snapshot_mode: SnapshotMode = SnapshotMode::BackgroundCopy,
-            "Heartbeats stop while a large state is written, and the leader is deposed.";
-        /// When a node removes the log entries that a snapshot covers.
+            "Heartbeats stop meanwhile, and the leader is deposed.";
+        /// When a snapshot's entries leave the log.
         compact: Compact = Compact::AfterSnapshotDurable,
-            "A crash leaves neither the log nor the snapshot.";
-        /// The term of a node after it has installed a snapshot.
+            "A crash leaves neither log nor snapshot.";
+        /// The term after installing a snapshot.
         snapshot_install_term: SnapshotInstallTerm = SnapshotInstallTerm::Own,
-            "Its term falls, and it votes again in old terms.";
-        /// The configuration of a node after a snapshot has replaced its log.
+            "The term falls, and the node votes again.";
+        /// The configuration after installing a snapshot.
         snapshot_install_config: SnapshotInstallConfig = SnapshotInstallConfig::OfSnapshot,
-            "The node uses a set of members that was never committed.";
+            "A node uses a configuration that was never committed.";
     }
 }
 

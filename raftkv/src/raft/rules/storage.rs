@@ -7,70 +7,70 @@ group! {
     StorageRules {
         /// Where a node keeps its term.
         persist_term: PersistTerm = PersistTerm::Durable,
-            "A restarted node follows a deposed leader, and votes again in old terms.";
-        /// Whether a starting node raises its term to the term of its last entry.
+            "A restarted node follows deposed leaders, and votes again.";
+        /// Whether a starting node raises its term to that of its last entry.
         term_from_log_on_boot: bool = true,
-            "A node that has lost its term follows leaders that are older than its own log.";
-        /// How a restarted node guards against a vote that it may have forgotten.
+            "After losing its term, it follows outdated leaders.";
+        /// The guard against a forgotten vote.
         vote_loss_guard: VoteLossGuard = VoteLossGuard::None,
-            "`abstain_term` makes a lost vote harmless, but elections after a restart are slower.";
+            "`abstain_term` makes a lost vote harmless, but slows elections after a restart.";
         /// Whether the log is written to disk.
         persist_log: bool = true,
             "A restart loses acknowledged entries.";
-        /// When a node syncs its writes to the disk.
+        /// When writes are synced.
         fsync: Fsync = Fsync::BeforeAck,
             "A power failure loses acknowledged entries and votes.";
-        /// Whether a node also syncs the names of new files.
+        /// Whether the names of new files are synced.
         fsync_dir: bool = true,
-            "A power failure loses whole segments of acknowledged entries.";
-        /// How a node writes its term and vote.
+            "A power failure loses whole segments.";
+        /// How the term and vote are written.
         hard_state_write: HardStateWrite = HardStateWrite::Atomic,
-            "A crash leaves half a term, or no vote. The node then votes twice, or does not know its term.";
-        /// Whether a node verifies checksums when it reads its log.
+            "A crash tears them, so the node can vote twice.";
+        /// Whether the log's checksums are verified.
         wal_checksum: bool = true,
-            "One node applies an entry with a flipped bit.";
-        /// How a node handles a damaged frame of the log.
+            "A node applies a damaged entry.";
+        /// How a damaged log is repaired.
         wal_tail_repair: WalTailRepair = WalTailRepair::TruncateTornLast,
-            "`truncate_at_first_bad` drops acknowledged entries. `refuse` needs an operator after every power failure.";
-        /// Whether a leader sends entries while it writes them, or afterwards.
+            "`truncate_at_first_bad` drops acknowledged entries. `refuse` needs an operator after power failures.";
+        /// Whether a leader sends entries while it writes them.
         leader_disk: LeaderDisk = LeaderDisk::Parallel,
-            "Every write takes longer, by the time of the leader's disk.";
+            "Each write first waits for the leader's disk.";
         /// How many writes share a sync.
         log_sync: LogSync = LogSync::GroupCommit,
-            "Each entry waits for a sync of its own.";
-        /// The reaction of a node to a failed sync.
+            "Each entry waits for its own sync.";
+        /// The reaction to a failed sync.
         on_fsync_error: OnFsyncError = OnFsyncError::Crash,
-            "The next sync succeeds without the data. A power failure then loses acknowledged entries.";
-        /// The reaction of a node to a disk that has no room for its log.
+            "A later power failure loses acknowledged entries.";
+        /// The reaction to a full disk.
         on_disk_full: OnDiskFull = OnDiskFull::StopAccepting,
-            "`ignore` acknowledges entries that were never written.";
-        /// The reaction of a node that finds that its log was once longer. The leader or the stored commit index can show that.
+            "`ignore` acknowledges unwritten entries.";
+        /// The reaction of a node whose log was once longer.
         on_log_regression: OnLogRegression = OnLogRegression::Accept,
-            "With `refuse`, the node stops. You lose the node, but a disk that forgets data cannot vote any more.";
-        /// The reaction of a node to an empty data directory, if it starts without `--bootstrap`.
+            "`refuse` costs you the node, but keeps a forgetful disk from voting.";
+        /// The reaction to an empty directory without `--bootstrap`.
         on_empty_dir: OnEmptyDir = OnEmptyDir::Refuse,
-            "With `join_as_voter`, a node that has lost its disk can vote for a leader that lacks acknowledged entries.";
-        /// How the other nodes recognise a node.
+            "`join_as_voter` can elect a leader that lacks acknowledged entries.";
+        /// How peers recognise a node.
         node_identity: NodeIdentity = NodeIdentity::DataDirUuid,
-            "A wiped, cloned or restored node is accepted as the old node, although it lacks the old votes and entries.";
-        /// Whether nodes and directories of another cluster are refused.
+            "A wiped, cloned or restored node passes for the old one.";
+        /// Whether other clusters' nodes and directories are refused.
         cluster_id_check: bool = true,
-            "Two clusters that share addresses mix their terms and logs.";
-        /// Whether messages between nodes have a checksum.
+            "Two clusters mix their logs.";
+        /// Whether messages have a checksum.
         rpc_checksum: Toggle = Toggle::On,
-            "A bit that flips on the way gets into the log.";
-        /// Whether a node also stores its commit index.
+            "A flipped bit gets into the log.";
+        /// Whether the commit index is stored.
         persist_commit_index: bool = false,
-            "Both values are safe. With `true`, a restarted node does not have to learn the index again.";
+            "Both values are safe. `true` spares a restarted node from learning the index again.";
         /// Whether the state machine has files of its own.
         state_machine: StateMachine = StateMachine::Volatile,
-            "The safety of `persistent` depends on the rule `applied_index`.";
-        /// How a persistent state machine stores the index of its last applied entry.
+            "`persistent` is only as safe as `applied_index`.";
+        /// How a persistent state machine stores its index.
         applied_index: AppliedIndex = AppliedIndex::Atomic,
-            "The replica differs after a crash. `behind` and `none` apply entries twice, and `ahead` skips entries.";
-        /// A leader steps down if one write to its disk takes longer than this.
+            "After a crash, `ahead` skips entries, and `behind` and `none` apply some twice.";
+        /// How long a disk write may take before the leader steps down.
         step_down_on_slow_disk: SlowDisk = SlowDisk::Off,
-            "A short limit deposes leaders without need. With `off`, clients wait whenever a commit needs the leader's slow disk.";
+            "A short limit deposes leaders needlessly. With `off`, clients wait for the slow disk.";
     }
 }
 

@@ -10,71 +10,67 @@ group! {
     VoteRules {
         /// Where a node keeps its vote.
         persist_vote: PersistVote = PersistVote::Durable,
-            "A restarted node can vote twice in one term, so two leaders are elected.";
-        /// Whether a node refuses requests of an older term.
+            "A restarted node votes twice, and two leaders are elected.";
+        /// Whether requests of older terms are refused.
         term_check: bool = true,
-            "A deposed leader overwrites entries that its successor has committed.";
-        /// Whether a node ignores replies of an older term.
+            "A deposed leader overwrites committed entries.";
+        /// Whether replies of older terms are ignored.
         reply_term_check: bool = true,
-            "Votes and acknowledgements of an earlier term count in the current term.";
-        /// Whether a candidate's log must be at least as new as the voter's log.
+            "Old votes and acknowledgements count again.";
+        /// Whether a candidate's log must be up to date.
         election_restriction: bool = true,
-            "A leader that lacks committed entries removes them from all nodes.";
-        /// How a voter compares the candidate's log with its own.
+            "A leader that lacks committed entries erases them everywhere.";
+        /// How a voter compares logs.
         vote_compare: VoteCompare = VoteCompare::Raft,
-            "`index_only`, `term_only` and `earlier_look` elect leaders that lack committed entries. `both_ge` and \
-             `strict_gt` may elect nobody.";
+            "`both_ge` and `strict_gt` may elect nobody. `index_only`, `term_only` and `earlier_look` elect leaders that lack committed entries.";
         /// How a candidate handles its own vote.
         vote_self: VoteSelf = VoteSelf::Yes,
-            "With `no_count`, the cluster survives one failure less. With `count_not_recorded`, a node votes twice in one \
-             term, so two leaders are elected.";
+            "`no_count` tolerates one failure less. `count_not_recorded` elects two leaders.";
         /// Whether a candidate counts voters or replies.
         votes: Votes = Votes::Set,
-            "A vote that arrives twice counts twice, so two leaders are elected.";
+            "A duplicated vote elects a second leader.";
         /// The trial round before an election (PreVote).
         pre_vote: PreVote = PreVote::Full,
-            "A node that was cut off deposes a working leader when it returns.";
-        /// Whether a leader steps down after the longest election timeout without answers from a quorum.
+            "A returning node deposes a working leader.";
+        /// Whether a leader steps down after the longest election timeout without a quorum.
         check_quorum: Toggle = Toggle::On,
-            "A leader that cannot commit keeps its followers and its clients waiting.";
-        /// Whether a node ignores vote requests while it hears a leader.
+            "A leader that cannot commit keeps clients waiting.";
+        /// Whether a node that hears a leader ignores vote requests.
         leader_stickiness: Toggle = Toggle::On,
-            "A node that misses heartbeats deposes a working leader.";
-        /// Whether a restarted node waits for the shortest election timeout before it votes. This applies only with leases.
+            "A node that misses heartbeats deposes the leader.";
+        /// With leases, whether a restarted node waits the shortest election timeout before voting.
         vote_wait_after_restart: bool = true,
-            "The node helps to elect a new leader while the old lease still lasts. Reads are then stale.";
-        /// The role of a node at its first start.
+            "An election during the old lease makes reads stale.";
+        /// The role at the first start.
         initial_role: StartRole = StartRole::Follower,
-            "With `candidate`, the first elections split, and starting nodes disturb the cluster. With `leader`, one term \
-             has several leaders.";
-        /// The role of a node after a restart.
+            "`candidate` splits the first elections. `leader` gives one term several leaders.";
+        /// The role after a restart.
         restart_role: StartRole = StartRole::Follower,
-            "With `candidate`, each restart deposes the leader unless `pre_vote` is on. With `leader`, the node uses one \
-             index and term for two entries.";
-        /// The priority of each node to become the leader.
+            "Without PreVote, `candidate` deposes the leader. `leader` reuses an index and term.";
+        /// Each node's priority to become the leader.
         election_priority: ElectionPriority = ElectionPriority::default(),
-            "A failover takes longer. A node waits one more election timeout for each node with a higher priority.";
-        /// Whether a leader checks the target before it hands leadership over.
+            "A failover takes one more election timeout for each node with a higher priority.";
+        /// Whether a leader checks its successor before a transfer.
         leader_transfer: LeaderTransfer = LeaderTransfer::Checked,
-            "A target that lags cannot win. The cluster has no leader meanwhile.";
-        /// Whether a leader hands leadership over before an orderly stop.
+            "A lagging successor loses, which leaves no leader.";
+        /// Whether a leader transfers leadership before it stops.
         leader_transfer_on_stop: bool = true,
-            "An orderly stop of the leader costs an election timeout.";
-        /// How a node chooses its election timeout.
+            "Its stop costs an election timeout.";
+        /// How the election timeout is chosen.
         election_timer: ElectionTimer = ElectionTimer::Random,
-            "Equal timeouts split the votes again and again.";
+            "Equal timeouts keep splitting the votes.";
         /// How long a follower waits for its leader.
         election_timeout: MillisRange = MillisRange { min: 150, max: 300 },
-            "A short timeout deposes working leaders. A long one leaves the cluster without a leader for longer.";
-        /// The time between two heartbeats of a leader.
+            "A short one deposes working leaders, and a long one slows failovers.";
+        /// The time between heartbeats.
         heartbeat_interval: Millis = Millis(50),
-            "If it is longer than the election timeout, working leaders are deposed.";
+            "If it exceeds the election timeout, working leaders are deposed.";
         /// When a node forgets its vote.
         vote_reset: VoteReset = VoteReset::NewTerm,
-            "A node votes twice in one term, so two leaders are elected.";
-        /// The reaction of a leader to a heartbeat of a later term.
+            "A node votes twice, and two leaders are elected.";
+        /// How a leader treats a heartbeat of a later term.
         heartbeat_term: HeartbeatTerm = HeartbeatTerm::StepDown,
-            "The leader writes entries in a term that it never won.";
+            "It writes in a term that it never won.";
     }
 }
 
