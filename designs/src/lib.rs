@@ -45,6 +45,7 @@ pub const ALL: &[DesignKind] = &[
 /// The arguments of one node.
 #[derive(Clone, Debug, clap::Args)]
 pub struct Args {
+    /// The design of this node
     #[arg(value_parser = clap::builder::PossibleValuesParser::new(ALL.iter().map(|kind| kind.name)))]
     design: String,
     /// This node: n1, n2, ...

@@ -25,7 +25,7 @@ pub(super) struct Args {
     /// A store file, or the name of a built-in store [default: the store file of this folder]
     #[arg(value_name = "FILE|NAME")]
     store: Option<PathBuf>,
-    /// The store, given as an option
+    /// The store, instead of the argument
     #[arg(long = "store", value_name = "FILE|NAME", conflicts_with = "store")]
     store_option: Option<PathBuf>,
     /// How many nodes to start [default: `nodes` of the store file, or 3]

@@ -1,8 +1,8 @@
 //! The manual explains every key, option and exit code that the program has.
 //!
 //! The names come from the schemas, the registries and the definition of the command line, so a new name fails here until
-//! a page has it. A generated page must give each name an entry with a text. A written page must name a key in its prose, in
-//! a table, or on a line of an example that has a comment. An example alone explains nothing.
+//! a page has it. A generated page must give each name an entry with a text. A written page must name a key in its prose, a
+//! heading, a table, or a commented line of an example. An example alone explains nothing.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -34,6 +34,11 @@ fn commented_keys(text: &str) -> impl Iterator<Item = &str> {
     let lines =
         text.split("```yaml").skip(1).filter_map(|rest| rest.split("```").next()).flat_map(str::lines);
     lines.filter_map(|line| Some(line.split_once(" # ")?.0.split_once(':')?.0.trim_start_matches([' ', '-'])))
+}
+
+/// A check or a fault has a section under its name.
+fn headings(text: &str) -> impl Iterator<Item = &str> {
+    text.lines().filter_map(|line| line.strip_prefix("## "))
 }
 
 fn has_words(text: &str) -> bool {
@@ -101,8 +106,10 @@ fn each_key_of_a_suite_is_explained() {
     // The manual links to this page for the keys of questions.
     files.push(root().join("suites/README.md"));
     let pages: Vec<String> = files.iter().map(|file| fs::read_to_string(file).unwrap()).collect();
-    let named: BTreeSet<&str> =
-        pages.iter().flat_map(|page| code_words(page).into_iter().chain(commented_keys(page))).collect();
+    let named: BTreeSet<&str> = pages
+        .iter()
+        .flat_map(|page| code_words(page).into_iter().chain(commented_keys(page)).chain(headings(page)))
+        .collect();
     let (mut seen, mut missing) = (0, BTreeSet::new());
     walk(&suite::schema(&suite::vocabulary()), &mut Vec::new(), &mut |path, schema| {
         let (key, parents) = path.split_last().unwrap();
@@ -157,7 +164,7 @@ fn each_option_and_argument_is_explained() {
             let typed = arg.get_long().map_or_else(|| arg.to_string(), |long| format!("--{long}"));
             assert!(explains(section(&page, &format!("## {name}")), shared, &typed, "`: "), "{name} {arg}");
             for alias in arg.get_all_aliases().into_iter().flatten() {
-                assert!(other_names.contains(&format!("| `--{alias}` | `{typed}` |")), "{name} --{alias}");
+                assert!(other_names.contains(&format!("* `--{alias}`: `{typed}`\n")), "{name} --{alias}");
             }
         }
     }

@@ -43,7 +43,7 @@ keys! {
     /// Environment variables of a node.
     const ENVIRONMENT: Key<Custom> = key("environment", Custom(|| map(text())));
 
-    /// `ordinary` gives a server that refuses root the user id 1000. It needs `unshare` of util-linux.
+    /// Choose `ordinary`, which is user id 1000, if the server refuses root. That needs `unshare` of util-linux.
     const USER: Key<Mode<bool>> = key("user", Mode(&[("root", false), ("ordinary", true)]));
 }
 

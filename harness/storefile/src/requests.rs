@@ -29,7 +29,7 @@ keys! {
     /// A command in the Redis protocol.
     const RESP: Key<Command> = key("resp", Command);
 
-    /// SQL statements, for a client with a connection line. The answer is the last rows returned.
+    /// SQL statements, for a client with a connection line. The answer is the rows of the last one that has any.
     const SQL: Key<Template> = key("sql", Template);
 
     /// A line over TCP. The answer ends when the node closes the connection.

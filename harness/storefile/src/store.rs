@@ -85,7 +85,7 @@ keys! {
     /// For an eventually consistent store: how long the nodes may take to agree.
     const CONVERGES: Key<Time> = key("converges", Time);
 
-    /// For the audit: how long a replica may lack a write after the healing.
+    /// For the audit: how long a replica may lack a write after the healing. A longer lag is a violation.
     const CATCH_UP: Key<Time> = key("catch-up", Time);
 
     /// The [isolation level](histories.md#transactions) that transactions promise, or a setting's placeholder. The
@@ -97,7 +97,7 @@ keys! {
     const KEEPS: Key<Choice<Keeps>> =
         key("keeps", Choice(&[("everything", Keeps::Everything), ("nothing", Keeps::Nothing)]));
 
-    /// The kinds of events that the nodes always write to {trace}.
+    /// The kinds of events that the nodes write to {trace}, without ever leaving one out.
     const TRACE: Key<Custom> = key("trace", Custom(|| some(words(&logs::trace_words()))));
 
     /// The exercise, if `start` is a Maelstrom program. The file has no `client` then.

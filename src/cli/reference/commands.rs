@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use clap::builder::PossibleValue;
 use clap::{Arg, Command};
 
-use super::{Shareable, code_block, head, section_links, shared};
+use super::{Shareable, head, section_links, shared};
 use crate::cli::help;
 
 const INTRODUCTION: &str = "\
@@ -25,14 +25,12 @@ which you can also name as `raftkv`.
 
 ## Shared options
 
-Each command lists those that it takes.
-
 ";
 
 const DEVELOPMENT: &str = "
 ## Commands for developing raftcheck
 
-`raftcheck --help` leaves these commands out. Each has its own `--help`.
+`raftcheck --help` leaves these out. Each has its own `--help`.
 
 | command | purpose |
 |---|---|
@@ -84,7 +82,7 @@ pub(in crate::cli) fn page() -> String {
 fn section(command: &Command, shared: &[Described]) -> String {
     let usage = command.clone().render_usage().to_string();
     let about = command.get_about().map(ToString::to_string).unwrap_or_default();
-    let mut text = format!("\n## {}\n\n{about}.\n\n{}\n", command.get_name(), code_block("text", &usage));
+    let mut text = format!("\n## {}\n\n{about}. `{usage}`\n\n", command.get_name());
     let mut mentions = Vec::new();
     for arg in arguments(command).map(describe) {
         match shared.iter().find(|usual| arg.means_the_same(usual)) {
@@ -124,9 +122,8 @@ fn describe(arg: &Arg) -> Described {
 
 fn other_names(commands: &[&Command]) -> String {
     let names = commands.iter().flat_map(|command| command.get_arguments()).flat_map(help::other_names);
-    let rows: BTreeSet<String> = names.map(|(other, usual)| format!("| `{other}` | `{usual}` |\n")).collect();
-    let head =
-        "\n## Other names\n\nSome commands also accept these names.\n\n| name | the same as |\n|---|---|\n";
+    let rows: BTreeSet<String> = names.map(|(other, usual)| format!("* `{other}`: `{usual}`\n")).collect();
+    let head = "\n## Other names\n\nSome commands accept these aliases.\n\n";
     head.to_owned() + &rows.into_iter().collect::<String>()
 }
 

@@ -95,7 +95,7 @@ pub(super) struct Args {
     /// Check the suites, list their runs, and start nothing. --format json adds the plan of each run
     #[arg(long, conflicts_with = "keep_running")]
     dry_run: bool,
-    /// The network between the hosts. The packet switch can do all faults. The kernel's bridge can only cut links
+    /// The network between the hosts. Unlike the switch, the bridge can only cut links
     #[arg(long, value_name = "KIND")]
     net: Option<Net>,
     /// Speed up the clocks of the nodes and all durations of the suites by this factor, such as 10x

@@ -46,7 +46,7 @@ pub(super) struct Args {
     /// A store file, or the name of a built-in store [default: the store file with `default: true`, or else raftkv]
     #[arg(value_name = "FILE|NAME")]
     store: Option<PathBuf>,
-    /// The store, given as an option
+    /// The store, instead of the argument
     #[arg(long = "store", value_name = "FILE|NAME", conflicts_with = "store")]
     store_option: Option<PathBuf>,
     /// The number of nodes; by default that of the store file, or 3
