@@ -110,16 +110,20 @@ matrix:
     steps:
       - fault: { disk-slow: { target: L, sync: 1ms, read: 100ms, limit: none } }
         label: slow
-      - let: { Copying: 1 }
       - parallel:
           - - call: back-up
-            - let: { Copying: 0 }
+            - wait: 1ms
+              label: copied
           - - repeat: 100
-              until: Copying = 0 or elapsed(slow) >= 3s
+              until: elapsed(copied) > 0s or elapsed(slow) >= 2s
               do: [call: flush]
             # A store with many files would take minutes at that speed.
             - heal: slow
-            - repeat: 100
-              until: Copying = 0
+            - fault: { disk-slow: { target: L, sync: 1ms, read: 3ms, limit: none } }
+              label: less_slow
+            - repeat: 1000
+              until: elapsed(copied) > 0s or elapsed(slow) >= 30s
               do: [call: flush]
+            - call: some-writes
+            - heal: less_slow
       - call: restore
