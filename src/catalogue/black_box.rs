@@ -177,6 +177,11 @@ impl BlackBoxIndex {
         Wording::read(text, &self.cues)
     }
 
+    /// Whether a row injects a fault that the question denies.
+    pub fn is_denied(&self, row: &Row, wording: &Wording<'_>) -> bool {
+        wording.denied.iter().any(|fault| self.cues.names(&row.situation.text.en, fault))
+    }
+
     /// The rows of a scenario, or of another one of its family, that hit this many nodes and this role.
     pub fn fitting(
         &self,

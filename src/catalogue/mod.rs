@@ -1,5 +1,5 @@
-//! The catalogue of questions, which the program carries with it: suites that answer by running, answers in words, and
-//! what no suite decides yet.
+//! The catalogue of questions, which the program carries with it: suites that answer by running, answers in words,
+//! symptoms with their causes, and what no suite decides yet.
 //!
 //! Invariant: every number of a question leads to at least one entry, and each entry is a file or is listed as not there
 //! yet; the index is derived from the files, and no question is named in Rust. Deliberately absent: verdicts, which come
@@ -10,6 +10,7 @@ pub mod browse;
 mod data;
 mod matching;
 pub mod results;
+pub mod symptom;
 
 #[cfg(test)]
 mod tests;
@@ -23,6 +24,7 @@ pub use matching::{
     share_of,
 };
 use suite::{Bilingual, Language, SuiteFile, localized};
+use symptom::{Cause, SymptomFile};
 use util::exit::Failure;
 
 /// The files of the catalogue, by their paths from `suites/questions`.
@@ -33,8 +35,11 @@ const NUMBERS: &str = "index-numbers.yaml";
 /// The group of the answers in words.
 pub const TEXTS: char = 'T';
 
+/// The group of the symptoms.
+pub const SYMPTOMS: char = 'S';
+
 /// The groups, with what they are about. The last one holds the answers in words.
-pub const GROUPS: [(char, &str, &str); 12] = [
+pub const GROUPS: [(char, &str, &str); 13] = [
     ('A', "投票与选举", "Votes and elections"),
     ('B', "分区、干扰与可用性", "Partitions, disruption, availability"),
     ('C', "复制与提交", "Replication and commit"),
@@ -46,6 +51,7 @@ pub const GROUPS: [(char, &str, &str); 12] = [
     ('I', "其他复制方案", "Other designs of replication"),
     ('J', "性能与规模", "Performance and shape"),
     ('P', "来自工程实践", "Asked by practitioners"),
+    (SYMPTOMS, "症状及其原因", "Symptoms and their causes"),
     (TEXTS, "不靠运行回答的问题", "Answered in words"),
 ];
 
@@ -78,6 +84,11 @@ pub enum EntryAnswer {
         see: Vec<String>,
         /// The suite that shows it by a run.
         shown_by: Option<String>,
+    },
+    Symptom {
+        /// What to look at first.
+        text: Bilingual,
+        causes: Vec<Cause>,
     },
     NotYet,
 }
@@ -126,10 +137,12 @@ impl Catalogue {
         for &(file, text) in
             FILES.iter().filter(|(file, _)| !file.starts_with("index-") && is_wanted(id_of(file)))
         {
-            put(
-                &mut entries,
-                if file.starts_with("texts/") { words(file, text)? } else { runs(file, text)? },
-            )?;
+            let entry = match () {
+                () if file.starts_with("texts/") => words(file, text)?,
+                () if file.starts_with(symptom::FOLDER) => symptom(file, text)?,
+                () => runs(file, text)?,
+            };
+            put(&mut entries, entry)?;
         }
         let asked = entries.values().flat_map(|entry| &entry.asked).map(String::as_str);
         let mentioned: Option<Vec<&str>> = only.map(|ids| asked.chain(ids.iter().copied()).collect());
@@ -201,7 +214,7 @@ impl Catalogue {
     pub fn general_answer<'c>(&'c self, entry: &'c CatalogueEntry) -> Option<&'c Bilingual> {
         match &entry.answer {
             EntryAnswer::Runs(runs) => runs.suite.question.as_ref().map(|question| &question.answer),
-            EntryAnswer::Words { text, .. } => Some(text),
+            EntryAnswer::Words { text, .. } | EntryAnswer::Symptom { text, .. } => Some(text),
             EntryAnswer::NotYet => self.brief_answer(&entry.id),
         }
     }
@@ -232,7 +245,7 @@ impl CatalogueEntry {
     pub fn runs(&self) -> Option<&Runs> {
         match &self.answer {
             EntryAnswer::Runs(runs) => Some(runs),
-            EntryAnswer::Words { .. } | EntryAnswer::NotYet => None,
+            EntryAnswer::Words { .. } | EntryAnswer::Symptom { .. } | EntryAnswer::NotYet => None,
         }
     }
 
@@ -249,7 +262,7 @@ impl CatalogueEntry {
     fn rank(&self) -> u8 {
         match self.answer {
             EntryAnswer::Runs(_) => 0,
-            EntryAnswer::Words { .. } => 1,
+            EntryAnswer::Words { .. } | EntryAnswer::Symptom { .. } => 1,
             EntryAnswer::NotYet => 2,
         }
     }
@@ -292,6 +305,20 @@ fn runs(file: &'static str, text: &'static str) -> Result<CatalogueEntry, Failur
         question: question.question.clone(),
         asked: question.asked,
         answer: EntryAnswer::Runs(Box::new(Runs { file, text, suite })),
+    })
+}
+
+fn symptom(file: &str, text: &str) -> Result<CatalogueEntry, Failure> {
+    let read: SymptomFile = data::read(file, text)?;
+    if read.id != id_of(file) || read.group != SYMPTOMS {
+        return Err(Failure::harness(format!("{file} needs its own name as `id`, and `group: {SYMPTOMS}`")));
+    }
+    Ok(CatalogueEntry {
+        id: read.id,
+        group: Some(SYMPTOMS),
+        question: read.question,
+        asked: Vec::new(),
+        answer: EntryAnswer::Symptom { text: read.answer, causes: read.causes },
     })
 }
 

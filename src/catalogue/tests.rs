@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use super::symptom::CauseTest;
 use super::*;
 
 fn catalogue() -> &'static Catalogue {
@@ -106,6 +107,35 @@ fn every_question_is_in_a_menu() {
 }
 
 #[test]
+fn every_cause_of_a_symptom_names_a_question_and_a_test_that_exist() {
+    let index = black_box::BlackBoxIndex::read().unwrap();
+    let rules = rules::RuleFile::built_in();
+    let suites = Path::new(env!("CARGO_MANIFEST_DIR")).join("suites");
+    let symptoms = catalogue().group(SYMPTOMS);
+    assert!(symptoms.len() >= 20);
+    for CatalogueEntry { id, answer, .. } in symptoms {
+        let EntryAnswer::Symptom { causes, .. } = answer else { panic!("{id} belongs into symptoms/") };
+        assert!(causes.len() >= 2, "{id} has nothing to tell apart");
+        for Cause { question, test, .. } in causes {
+            assert!(Heading::of(question).is_some_and(|heading| !heading.is_symptom()), "{id}: {question}");
+            let exists = match test {
+                CauseTest::Rules(names) => {
+                    !names.is_empty() && names.iter().all(|name| rules.names().any(|rule| rule == name))
+                }
+                CauseTest::Suite(name) => suites.join(format!("{name}.yaml")).is_file(),
+                CauseTest::Scenario(name) => {
+                    !index.rows_of(name).is_empty()
+                        && index.link(name).is_some_and(|link| link.relation == black_box::Relation::Same)
+                }
+            };
+            assert!(exists, "{id}: {test:?}");
+        }
+        let commands = BTreeSet::from_iter(causes.iter().map(|cause| cause.test.command()));
+        assert!(commands.len() >= 2, "one test cannot tell the causes of {id} apart");
+    }
+}
+
+#[test]
 fn every_cell_has_its_situation_in_words() {
     for entry in catalogue().entries() {
         let mut cells: Vec<&String> =
@@ -186,6 +216,8 @@ fn every_suite_has_a_link_for_real_stores_and_every_link_leads_to_a_scenario() {
     }
     let wanted = index.cues.cues.iter().chain(&index.cues.broad).flat_map(|cue| &cue[1..]);
     let wanted = wanted.chain(&index.cues.symptoms).chain(&index.cues.properties);
+    let wanted = wanted.chain(&index.cues.negation.deniable).chain(&index.cues.negation.subjects);
+    let wanted = wanted.chain(&index.cues.situations);
     for meaning in wanted.chain(&index.cues.faults).chain(&index.cues.effects) {
         let name = meaning.trim_start_matches("no ").trim_end_matches("-hit");
         assert!(index.cues.words.contains_key(name), "index-cues.yaml has no words for {meaning}");

@@ -1,5 +1,8 @@
 # The menus of `ask --browse`: what broke, then what you want to know. Each question is in one place at least.
 wishes:
+  leaders: { en: "Why do its elections go wrong?", zh: "为什么选举不正常？" }
+  answers: { en: "Why is its data lost or wrong?", zh: "为什么数据丢了或者不对？" }
+  progress: { en: "Why is it stuck, slow or crashing?", zh: "为什么卡住、变慢或者崩溃？" }
   data: { en: "Is data lost or wrong?", zh: "数据会丢失或出错吗？" }
   service: { en: "Does the service go on?", zh: "服务还能继续吗？" }
   reads: { en: "Are reads up to date?", zh: "读到的是最新值吗？" }
@@ -106,6 +109,19 @@ troubles:
       - name: test
         questions: [course-solution, invariants-soak, crash-kinds, t-simulation, t-proof-vs-experiment,
           t-how-to-benchmark, t-industrial-raft]
+  - name: symptom
+    title: { en: "Your own store misbehaves, and you do not know why", zh: "自己的存储表现异常，但不知道原因" }
+    wishes:
+      - name: leaders
+        questions: [endless-elections, unstable-leader, no-failover, two-leaders-seen, outdated-node-elected]
+      - name: answers
+        questions: [acknowledged-write-gone, data-gone-after-restart, reads-return-old-values, write-applied-twice,
+          replicas-diverge, committed-entry-overwritten, minority-acknowledges-writes, snapshots-break-state]
+      - name: progress
+        questions: [commit-index-stuck, follower-never-catches-up, stalls-despite-majority, requests-hang, node-deadlocks,
+          restart-fails, endless-snapshots, membership-change-fails, slow-writes, memory-keeps-growing]
+      - name: test
+        questions: [test-fails-rarely]
   - name: nothing
     title: { en: "Nothing: you plan or learn", zh: "什么都没坏：在做规划或学习" }
     wishes:

@@ -1,4 +1,4 @@
-# With `--store`, these words tell which fault a question is about, and which nodes it hits.
+# These words tell which fault a question is about, which nodes it hits, and whether it reports a symptom.
 
 # Words and phrases by their meaning. Case and the endings -s, -ed, -ing and -e do not matter.
 # Within a phrase that begins with `!`, the other phrases of that meaning do not count.
@@ -18,7 +18,7 @@ words:
   correct: linearizable, linearizability, linearisable, linearisability, consistent, consistency, strongly, strong consistency, correct, correctly, correctness, 线性一致, 线性化, 强一致, 一致, 一致性, 正确, 正确性, !eventually consistent, !eventual consistency, !consistent hashing, !consistency check, !一致性检查, !最终一致性, !一致性哈希
   corrupt: corrupt, corruption, bit flip, bitflip, bit rot, bitrot, flip, bad sector, bad block, damage, garble, 损坏, 翻转, 坏块, 写坏, checksum, crc, 坏道, 校验
   cpu: cpu, throttle, noisy neighbour, noisy neighbor, 处理器
-  crash: crash, die, dies, died, dying, dead, down, kill, sigkill, fail, failure, offline, lose, lost, gone, 挂, 宕, 崩, 死, 杀, 故障, 下线, 掉线, 没了, 坏, panic, segfault, terminate, shut down, goes away, broke, broken, 关机, 停机, 停了, 停掉, !slow down, !slows us down, !step down, !scale down, !lose data, !lose any, !lose write, !lose acknowledged, !lose committed, !data lost, !data be lost, !data is lost, !writes lost, !writes be lost, !fail over, !requests fail, !calls fail, !writes fail, !故障切换, !故障转移, !挂起, !挂载, !卡死, !假死
+  crash: crash, die, dies, died, dying, dead, down, kill, sigkill, fail, failure, offline, lose, lost, gone, 挂, 宕, 崩, 死, 杀, 故障, 下线, 掉线, 没了, 坏, panic, segfault, terminate, shut down, goes away, broke, broken, 宕机, 崩溃, 关机, 停机, 停了, 停掉, !slow down, !slows us down, !step down, !scale down, !lose data, !lose any, !lose write, !lose acknowledged, !lose committed, !data lost, !data be lost, !data is lost, !writes lost, !writes be lost, !fail over, !requests fail, !calls fail, !writes fail, !故障切换, !故障转移, !挂起, !挂载, !卡死, !假死
   cut: cut, severed, down, drop, break, broke, broken, fail, lost, lose, outage, goes dark, 断, 不通, 挂, 故障, !断电, !不断
   data: data, write, record, update, commit, transaction, anything, key, message, 数据, 写, 提交, 记录
   definition: what is, what s, what does, define, definition, explain, model, 什么是, 是什么, 什么叫, 意思, 定义, 解释, 模型
@@ -96,7 +96,7 @@ words:
   value: value, payload, write, key, object, blob, request, 值, 写, 请求
   versions: version, mixed, old and new, different, differ, incompatible, semantics, logic, rule, format, old node, new code, new command, behaviour, behavior, 版本, 新旧, 不同, 不一样, 不兼容, 逻辑, 规则, 格式, 新命令
   vote: vote, votedfor, voted for, 投票, 选票
-  wipe: wipe, erase, empty disk, blank disk, empty data, rm rf, reformat, its data, their data, its disk, their disks, data directory, data dir, 清空, 被删, 删了, 误删, 格式化, 空磁盘, 数据目录, reinstall, reimage, reprovision, comes back empty, came back empty, comes up empty, starts empty, restarts empty, empty volume, its volume, lost its state, ephemeral, emptydir, no data, 重装, 数据没了, 数据全没, 数据丢光, 空盘, 新盘, 换盘, 空数据
+  wipe: wipe, erase, empty disk, blank disk, empty data, rm rf, reformat, its data, their data, its disk, their disks, data directory, data dir, 清空, 被删, 删了, 误删, 格式化, 空磁盘, 数据目录, reinstall, reimage, reprovision, comes back empty, came back empty, comes up empty, starts empty, restarts empty, empty volume, its volume, lost its state, ephemeral, emptydir, no data, 重装, 数据没了, 数据全没, 数据丢光, 空盘, 新盘, 换盘, 空数据, !wipe out, !wipe it out
   write: write, put, request, 写, 请求
 
 # The meanings that say what happens to a node. The role that stands nearest to one of them is `leader-hit` or `follower-hit`.
@@ -111,9 +111,29 @@ symptoms: [read, stale, timeout, delay, split-brain]
 properties: [correct]
 # These words for faults outweigh no symptom, because they also describe calls, as in "the read failed".
 ambiguous: fail, failure, lose, lost, gone, drop, break, broke, broken, hang, hung, stuck, 没了, 坏, 卡住, 卡死, !leader fail, !leader failure, !leader hang, !hung leader, !primary fail, !primary hang, !node fail, !node failure, !node hang, !network fail, !leader 卡住, !leader 卡死, !节点卡住, !节点卡死
-# In "not full but slow", the fault between a negation and a contrast does not count.
-negations: [not, isn t, doesn t, 不是, 没, 没有]
-contrasts: [but, just, only, 而是, 只是, 但]
+
+# A fault that a question denies is taken out of it, and the questions about that fault do not compete.
+negation:
+  # A lack of memory or of a backup is itself the trouble, so those meanings are not here.
+  deniable: [clock, corrupt, crash, cut, flapping, full, hanging, io-error, oom-kill, packet-loss, partition, pause, power, restart, slow, wipe]
+  # These deny the fault that follows in the same clause.
+  denials: no, nothing, none, nobody, neither, never, without, has not, hasn t, have not, haven t, had not, did not, didn t, is not, isn t, are not, aren t, was not, wasn t, were not, weren t, there s not, 没, 没有, 无, 未, 不存在, !有没有, !有无, !has no power, !have no power
+  # Only these words, and those of `subjects`, may stand between a denial and its fault.
+  between: has, have, had, is, are, was, were, s, been, being, got, gets, went, goes, a, any, one, single, of, the, my, our, them, ever, even, actually, really, 任何, 一, 个, 发生, 出现, 做, 过, 被, 人
+  subjects: [disk, network, node]
+  # A denial goes on after one of these, as in "no crashes or partitions".
+  joints: or, nor, 或, 或者, 和
+  # These deny a fault only before one of `contrasts`, as in "not full but slow".
+  weak: not, doesn t, 不是
+  contrasts: but, just, only, 而是, 只是, 但
+
+# The symptoms of `symptoms/` have the same words as the questions about their causes. These phrases tell who asks: somebody
+# who reports what has happened, or somebody who wonders what could happen.
+reports: my, mine, why does, why do, why did, why is, why are, why am, why can t, debug, bug, keeps, does not, doesn t, won t, fails to, test fails, I see, I get, I got, 我的, 我写, 为什么, 为啥, 排查, 明明, 居然, 却, 一直, 老是, 总是, 结果, 发现, 不了, 报错, 测试
+hypotheses: what if, what happens, what would, what will, would, could, should, must, may, is it safe, is it ok, is that ok, is it fine, can I, can a, can the, can we, can my, can our, will my, will we, does my, is my, are my, do we, do I, is it possible, !why does my, !why is my, !why are my, !why do we, !why do I, !how do I debug, how does, how do I avoid, what is, 如果, 假如, 要是, 会怎样, 会怎么样, 会不会, 能不能, 可不可以, 要不要, 是不是, 是什么, 什么是, 吗, 必须, 避免
+# A text with only these meanings, such as "all nodes restart", also asks what would happen.
+situations: [add, all, away, clock, cluster, corrupt, crash, cut, disk, follower, full, leader, network, node, one-node, partition, power,
+  remove, replace, restart, wipe]
 
 # Situations that have no scenario, although one has similar words. Such a question gets candidates.
 unanswered:
@@ -157,7 +177,7 @@ cues:
   # The OOM killer sends SIGKILL, and no allocation fails.
   - [unavailability-during-election, oom-kill, leader]
   - [one-of-three-down, oom-kill]
-  - [memory-exhaustion, memory, shortage]
+  - [memory-exhaustion, memory, shortage, no slow]
   - [fd-and-connection-exhaustion, descriptors]
   - [cpu-starvation, cpu]
   - [ttl-lease-clock, ttl, no read, no lock]

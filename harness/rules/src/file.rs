@@ -60,6 +60,11 @@ impl RuleFile {
         self.entries("rules").iter().map(|rule| rule.key.as_str())
     }
 
+    /// The question of `raftcheck ask` that explains a rule.
+    pub fn question(&self, name: &str) -> Option<&str> {
+        words(&self.rule(name)?.value, "question").next()
+    }
+
     pub(crate) fn rule(&self, name: &str) -> Option<&MapEntry> {
         self.entries("rules").iter().find(|rule| rule.key == name)
     }

@@ -7,12 +7,18 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use serde::Deserialize;
+use suite::Language;
 
-use super::index::{self, Ranking};
+use super::index::{self, Heading, Ranking};
+use super::negation::{Affirmed, Negation};
 use super::terms::{stem, words};
 
 /// The meaning of the words that any question may have.
 const FILLER: &str = "filler";
+/// The factor for a symptom if the text has none of the phrases of a report, such as "why does my".
+const UNREPORTED: f32 = 0.9;
+/// The factor for a symptom if the text asks what could happen, as with "what if".
+const HYPOTHETICAL: f32 = 0.8;
 /// A broad question may have this many words without a known meaning, such as the name of the store.
 const STRANGE_WORDS_MAX: usize = 1;
 /// The usual length of a Chinese word.
@@ -23,6 +29,12 @@ const CHARACTERS_PER_WORD: usize = 2;
 pub(in crate::catalogue) struct Cues {
     /// For each meaning, its phrases with commas between them. Within a phrase that begins with `!`, the others do not count.
     pub(in crate::catalogue) words: BTreeMap<String, String>,
+    /// The phrases with which somebody reports what has happened, written as in `words`.
+    reports: String,
+    /// The phrases with which somebody asks what could happen.
+    hypotheses: String,
+    /// The meanings that describe a situation, and not its outcome.
+    pub(in crate::catalogue) situations: Vec<String>,
     /// The meanings that say what happens to a node.
     pub(in crate::catalogue) faults: Vec<String>,
     /// The meanings in `faults` that may also be the effect of a fault, as in "does it hang".
@@ -33,9 +45,7 @@ pub(in crate::catalogue) struct Cues {
     pub(in crate::catalogue) properties: Vec<String>,
     /// The phrases for faults that may also describe a call, written as in `words`. They outweigh no symptom.
     ambiguous: String,
-    /// A fault does not count if one of these phrases stands right before it, and one of `contrasts` follows.
-    pub(in crate::catalogue) negations: Vec<String>,
-    pub(in crate::catalogue) contrasts: Vec<String>,
+    pub(in crate::catalogue) negation: Negation,
     /// Each is a list of meanings, as in a cue, that together describe a situation without a scenario.
     pub(in crate::catalogue) unanswered: Vec<Vec<String>>,
     /// For each question that assumes something, the meaning that a text must have to get its answer.
@@ -73,18 +83,8 @@ impl Cues {
             let found = places_of_any(phrases, &text).into_iter();
             mentions.extend(found.map(|place| Mention { meaning, place }));
         }
-        mentions.retain(|mention| !self.is_denied(mention, &text));
         mentions.sort_by_key(|mention| mention.place.start);
         mentions
-    }
-
-    /// "Not full but slow" denies a fault. Without the contrast, a negation usually belongs to the question: "does it not crash?"
-    fn is_denied(&self, mention: &Mention<'_>, text: &[&str]) -> bool {
-        let all =
-            |phrases: &[String]| phrases.iter().flat_map(|phrase| places(phrase, text)).collect::<Vec<_>>();
-        self.faults.iter().any(|fault| fault == mention.meaning)
-            && all(&self.negations).iter().any(|negation| negation.end == mention.place.start)
-            && all(&self.contrasts).iter().any(|contrast| contrast.start >= mention.place.end)
     }
 
     /// Whether these meanings describe a situation that only resembles a scenario.
@@ -98,13 +98,52 @@ impl Cues {
         cues.filter(|(_, wanted)| fits(wanted, meanings)).map(|(scenario, _)| scenario.as_str()).collect()
     }
 
-    /// The ranking of a text, without the questions whose premise it does not state.
+    /// The ranking of a text, without the questions whose premise it does not state, or whose fault it denies.
+    /// A symptom ranks lower unless the text reports one.
     pub(super) fn rank(&self, text: &str) -> Ranking {
-        let mentions = self.mentions(&words(text));
-        let is_stated = |premise: &String| mentions.iter().any(|mention| mention.meaning == premise);
-        let mut ranking = index::rank(text);
-        ranking.entries.retain(|(_, heading)| self.premises.get(heading.id).is_none_or(is_stated));
-        ranking
+        let Affirmed { text, denied } = Affirmed::read(text, self);
+        let of_symptom = if self.is_reported(&text) { 1.0 } else { UNREPORTED }
+            * if self.is_hypothetical(&text) { HYPOTHETICAL } else { 1.0 };
+        index::rank(&text, |heading| match () {
+            () if heading.is_symptom() => of_symptom,
+            () if self.premises.get(heading.id).is_some_and(|premise| !self.names(&text, premise)) => 0.0,
+            () if denied.iter().any(|fault| self.is_about(heading, fault)) => 0.0,
+            () => 1.0,
+        })
+    }
+
+    fn is_reported(&self, text: &str) -> bool {
+        has_any(&self.reports, text)
+    }
+
+    pub(super) fn is_hypothetical(&self, text: &str) -> bool {
+        has_any(&self.hypotheses, text) || self.is_bare_situation(text)
+    }
+
+    /// Whether a text names a situation and nothing that follows from it, as in "all nodes restart".
+    pub(super) fn is_bare_situation(&self, text: &str) -> bool {
+        let words = words(text);
+        !self.is_reported(text) && says_no_more(&self.situations, &words, &self.mentions(&words))
+    }
+
+    /// Whether a text says that something has happened, and a symptom fits it best.
+    fn reports_symptom(&self, text: &str) -> bool {
+        self.is_reported(text)
+            && !self.is_hypothetical(text)
+            && self.rank(text).best().next().is_some_and(Heading::is_symptom)
+    }
+
+    /// Whether the title of a question names this fault, or each of its cues does.
+    fn is_about(&self, heading: &Heading, fault: &str) -> bool {
+        let mut cues =
+            self.cues.iter().filter(|cue| cue.first().is_some_and(|id| id == heading.id)).peekable();
+        (cues.peek().is_some() && cues.all(|cue| cue.iter().any(|meaning| meaning == fault)))
+            || self.names(heading.question(Language::En), fault)
+    }
+
+    /// Whether a text has a phrase with this meaning.
+    pub(in crate::catalogue) fn names(&self, text: &str, meaning: &str) -> bool {
+        self.words.get(meaning).is_some_and(|phrases| has_any(phrases, text))
     }
 
     /// The scenario and the meanings of the first cue whose meanings pass the test.
@@ -154,23 +193,28 @@ impl Cues {
     }
 
     /// The broad question that a text asks. A text that says more than that, such as a fault or a role, asks none.
+    /// Nor does a report such as "my write is gone", which asks for causes.
     pub(in crate::catalogue) fn broad_question(&self, text: &str) -> Option<&str> {
         let words = words(text);
         let mentions = self.mentions(&words);
         let meanings: Vec<&str> = mentions.iter().map(|mention| mention.meaning).collect();
-        let says_no_more = |wanted: &[String]| {
-            let (own, other): (Vec<&Mention<'_>>, Vec<_>) = mentions.iter().partition(|mention| {
-                mention.meaning == FILLER || wanted.iter().any(|name| name == mention.meaning)
-            });
-            let is_own = |at: &usize| own.iter().any(|mention| mention.place.contains(at));
-            let length = |at: usize| if words[at].is_ascii() { CHARACTERS_PER_WORD } else { 1 };
-            let strange: usize = (0..words.len()).filter(|at| !is_own(at)).map(length).sum();
-            strange <= STRANGE_WORDS_MAX * CHARACTERS_PER_WORD
-                && other.iter().all(|mention| mention.place.clone().all(|at| is_own(&at)))
-        };
         let mut cues = self.broad.iter().filter_map(|cue| cue.split_first());
-        cues.find(|(_, wanted)| fits(wanted, &meanings) && says_no_more(wanted)).map(|(id, _)| id.as_str())
+        let (id, _) =
+            cues.find(|(_, wanted)| fits(wanted, &meanings) && says_no_more(wanted, &words, &mentions))?;
+        (!self.reports_symptom(text)).then_some(id)
     }
+}
+
+/// Whether a text consists of these meanings and of filler, apart from one word without a known meaning.
+fn says_no_more(wanted: &[String], words: &[String], mentions: &[Mention<'_>]) -> bool {
+    let (own, other): (Vec<&Mention<'_>>, Vec<_>) = mentions
+        .iter()
+        .partition(|mention| mention.meaning == FILLER || wanted.iter().any(|name| name == mention.meaning));
+    let is_own = |at: &usize| own.iter().any(|mention| mention.place.contains(at));
+    let length = |at: usize| if words[at].is_ascii() { CHARACTERS_PER_WORD } else { 1 };
+    let strange: usize = (0..words.len()).filter(|at| !is_own(at)).map(length).sum();
+    strange <= STRANGE_WORDS_MAX * CHARACTERS_PER_WORD
+        && other.iter().all(|mention| mention.place.clone().all(|at| is_own(&at)))
 }
 
 fn fits(wanted: &[String], meanings: &[&str]) -> bool {
@@ -180,8 +224,12 @@ fn fits(wanted: &[String], meanings: &[&str]) -> bool {
     })
 }
 
+fn has_any(phrases: &str, text: &str) -> bool {
+    !places_of_any(phrases, &Vec::from_iter(words(text).iter().map(|word| stem(word)))).is_empty()
+}
+
 /// Where the phrases of a list stand among the stems of a text, except within a phrase that begins with `!`.
-fn places_of_any(phrases: &str, text: &[&str]) -> Vec<Range<usize>> {
+pub(super) fn places_of_any(phrases: &str, text: &[&str]) -> Vec<Range<usize>> {
     let (exceptions, phrases): (Vec<&str>, Vec<&str>) =
         phrases.split(',').partition(|phrase| phrase.trim_start().starts_with('!'));
     let excepted: Vec<_> = exceptions.iter().flat_map(|phrase| places(phrase, text)).collect();

@@ -7,6 +7,7 @@ use suite::{Language, localized};
 
 use super::share::Share;
 use super::terms::{fingerprint, rarity, terms, word};
+use crate::catalogue::SYMPTOMS;
 
 include!(concat!(env!("OUT_DIR"), "/index.rs"));
 
@@ -49,13 +50,17 @@ impl Heading {
         HEADINGS.iter().find(|heading| heading.id == id)
     }
 
+    pub fn is_symptom(&self) -> bool {
+        self.group == SYMPTOMS
+    }
+
     pub fn question(&self, language: Language) -> &'static str {
         localized!(language, self.zh, self.en)
     }
 }
 
 /// An entry, and how well it matches.
-pub(super) type Scored = (f32, &'static Heading);
+type Scored = (f32, &'static Heading);
 
 /// The entries that share a term with a text.
 pub(super) struct Ranking {
@@ -69,7 +74,8 @@ pub(super) struct Ranking {
     pub(super) is_doubtful: bool,
 }
 
-pub(super) fn rank(text: &str) -> Ranking {
+/// `weight` is a factor for the score of each entry. With 0, the entry is left out.
+pub(super) fn rank(text: &str, weight: impl Fn(&Heading) -> f32) -> Ranking {
     let terms = terms(text);
     // The last one is for the other subjects.
     let mut sums = vec![0.0; HEADINGS.len() + 1];
@@ -89,7 +95,8 @@ pub(super) fn rank(text: &str) -> Ranking {
     let cosine = |sum: f32| sum / all.sqrt() / f32::from(u16::MAX);
     let score = |(sum, heading): (&f32, &'static Heading)| {
         let share = factor(terms.share, heading.share, OTHER_SHARE);
-        (cosine(*sum) * share * factor(asked_role, role_of(heading.en), OTHER_ROLE), heading)
+        let role = factor(asked_role, role_of(heading.en), OTHER_ROLE);
+        (cosine(*sum) * share * role * weight(heading), heading)
     };
     let mut entries: Vec<_> =
         sums.iter().zip(HEADINGS).map(score).filter(|(score, _)| *score > 0.0).collect();

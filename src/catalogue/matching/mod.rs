@@ -6,6 +6,7 @@
 mod affected;
 mod cues;
 mod index;
+mod negation;
 mod share;
 mod store;
 mod store_role;
@@ -20,7 +21,7 @@ use std::sync::LazyLock;
 pub use affected::Affected;
 pub(super) use cues::Cues;
 pub use index::Heading;
-use index::{Ranking, Scored};
+use index::Ranking;
 pub use share::Share;
 pub use store::StoreCatalogue;
 pub use store_role::RoleFault;
@@ -36,6 +37,8 @@ const CANDIDATES: usize = 5;
 const LEAD_MIN: f32 = 1.25;
 /// The [`Ranking::fit`] that an answer needs.
 const FIT_OF_ANSWER_MIN: f32 = 0.085;
+/// With this [`Ranking::fit`], the wordings need no support from the rest of the text.
+const GOOD_FIT_MIN: f32 = 2.0 * FIT_OF_ANSWER_MIN;
 /// With less [`Ranking::fit`], a text is about another subject.
 const FIT_MIN: f32 = 0.035;
 
@@ -66,9 +69,6 @@ trait Matcher {
 
     /// The name or the number of the question that has exactly these words.
     fn known(&self, text: &str) -> Option<&'static str>;
-
-    /// The first `count` questions that are offered for these entries, which the text may mean.
-    fn offered(&self, entries: &[Scored], text: &str, count: usize) -> Vec<&'static Heading>;
 }
 
 struct WholeCatalogue(Cues);
@@ -80,10 +80,6 @@ impl Matcher for WholeCatalogue {
 
     fn known(&self, text: &str) -> Option<&'static str> {
         index::known(text)
-    }
-
-    fn offered(&self, entries: &[Scored], _: &str, count: usize) -> Vec<&'static Heading> {
-        entries.iter().take(count).map(|(_, heading)| *heading).collect()
     }
 }
 
@@ -111,10 +107,10 @@ fn find_by(query: &str, matcher: &dyn Matcher) -> QueryResult {
     let is_word = query.is_ascii() && !query.contains(char::is_whitespace);
     let is_misspelt = |heading: &Heading| strsim::damerau_levenshtein(heading.id, query) == 1;
     if is_word && query.contains('-') && Heading::listed().any(is_misspelt) {
-        return QueryResult::Near(alike(query, matcher));
+        return QueryResult::Near(alike(query));
     }
     match understand(query, matcher) {
-        nothing if is_word && nothing == Understood::default() => QueryResult::Near(alike(query, matcher)),
+        nothing if is_word && nothing == Understood::default() => QueryResult::Near(alike(query)),
         understood => QueryResult::Words(understood),
     }
 }
@@ -137,13 +133,13 @@ fn understand(query: &str, matcher: &dyn Matcher) -> Understood {
     for part in parts.iter().take(CANDIDATES) {
         let ranking = matcher.rank(part);
         // A part alone lacks its context, as in "Is that safe?". So it must fit very well, or the whole question must agree.
-        let stands_alone = ranking.fit() >= 2.0 * FIT_OF_ANSWER_MIN;
+        let stands_alone = ranking.fit() >= GOOD_FIT_MIN;
         let clear =
             ranking.clear().filter(|id| stands_alone || whole.best().any(|heading| heading.id == *id));
         match matcher.known(part).or(clear) {
             Some(name) if meant.contains(&name) => {}
             Some(name) => meant.push(name),
-            None if ranking.fit() >= FIT_OF_ANSWER_MIN => open.push((part.as_str(), ranking)),
+            None if ranking.fit() >= FIT_OF_ANSWER_MIN => open.push(ranking),
             None => {}
         }
     }
@@ -152,19 +148,18 @@ fn understand(query: &str, matcher: &dyn Matcher) -> Understood {
     if meant.is_empty() || meant.len() + open.len() < 2 && !meant.iter().all(is_first) {
         meant = whole.clear().into_iter().collect();
     }
-    open.retain(|(_, part)| !part.best().any(|heading| meant.contains(&heading.id)));
+    open.retain(|part| !part.best().any(|heading| meant.contains(&heading.id)));
     if meant.is_empty() {
-        open.insert(0, (query, whole));
+        open.insert(0, whole);
     }
-    let offers = |(text, ranking): &(&str, Ranking)| matcher.offered(&ranking.entries, text, CANDIDATES);
-    Understood { meant, candidates: in_turns(&open.iter().map(offers).collect::<Vec<_>>()) }
+    Understood { meant, candidates: in_turns(&open) }
 }
 
 /// The best entries of several rankings. They take turns, so that no part of a question is left without a candidate.
-fn in_turns(rankings: &[Vec<&'static Heading>]) -> Vec<&'static Heading> {
+fn in_turns(rankings: &[Ranking]) -> Vec<&'static Heading> {
     let mut candidates = Vec::new();
     for place in 0..CANDIDATES {
-        for heading in rankings.iter().filter_map(|ranking| ranking.get(place).copied()) {
+        for heading in rankings.iter().filter_map(|ranking| ranking.best().nth(place)) {
             if !candidates.contains(&heading) && candidates.len() < CANDIDATES {
                 candidates.push(heading);
             }
@@ -222,12 +217,12 @@ fn parts(text: &str) -> Vec<String> {
 }
 
 /// The entries with the most similar names.
-fn alike(query: &str, matcher: &dyn Matcher) -> Vec<&'static Heading> {
+fn alike(query: &str) -> Vec<&'static Heading> {
     let query = query.to_lowercase();
     let mut alike: Vec<_> =
         Heading::listed().map(|heading| (strsim::jaro_winkler(heading.id, &query) as f32, heading)).collect();
     alike.sort_by(|(one, _), (other, _)| other.total_cmp(one));
-    matcher.offered(&alike, "", NEAREST)
+    alike.into_iter().take(NEAREST).map(|(_, heading)| heading).collect()
 }
 
 /// Splits a query that has the form of a number into two parts: "s1-23" gives "S1-" and "23".

@@ -1,22 +1,24 @@
-//! Matches a question about a real store: the words must agree with the experiment, and only what the store can run is offered.
+//! Matches a question about a real store: an experiment is chosen only if the words agree with it.
 //!
-//! Invariant: an entry is not clear if the words name another fault, another role or another number of nodes than its rows have.
-//! What the store cannot run still competes, so that a question about it gets the missing key, and not another experiment.
+//! Invariant: an experiment is not clear if the words name another fault, another role or another number of nodes than its rows have.
+//! Unless one is clear, the question is ranked as it is without a store, so a project offers the whole catalogue.
 
 use std::collections::BTreeSet;
 
 use answers::{NotTested, Row, Subject};
 use util::exit::Failure;
 
-use super::index::{self, Heading, Ranking, Scored};
+use super::index::{self, Heading, Ranking};
 use super::wording::Wording;
-use super::{LEAD_MIN, Matcher, QueryResult, find_by};
+use super::{GOOD_FIT_MIN, LEAD_MIN, Matcher, QueryResult, find_by};
 use crate::catalogue::black_box::{BlackBoxIndex, Mismatch, Relation};
 
 /// Someone who names a store more likely means a fault than a rule of Raft. So other entries get this factor.
 const NOT_MEASURABLE: f32 = 0.85;
 /// A cue decides only if the wordings give its scenario this share of the best score.
 const CUED_SHARE_MIN: f32 = 0.5;
+/// The share that it needs if the wordings of another question fit the text very well, and it says more than its fault.
+const CONTESTED_SHARE_MIN: f32 = 0.85;
 /// The factor by which the scenario of a cue leads the best other entry. This makes it a clear match, provided
 /// that it has reached `CUED_SHARE_MIN`.
 const CUED_LEAD: f32 = 1.3;
@@ -44,13 +46,6 @@ impl<'a> StoreCatalogue<'a> {
         find_by(query, self)
     }
 
-    /// The scenario that answers this very question, if the store can run it.
-    pub fn measurable(&self, id: &str) -> Option<&'static Heading> {
-        let targets = &self.index.link(id)?.targets;
-        let own = targets.iter().filter(|target| self.is_same(id) || *target == id);
-        self.first_runnable(own.flat_map(|target| self.index.rows_of(target)))
-    }
-
     /// How the rows of a question contradict a text.
     pub fn mismatch(&self, id: &str, text: &str) -> Option<Mismatch> {
         self.fitting(id, &self.index.wording(text))?.err()
@@ -66,19 +61,6 @@ impl<'a> StoreCatalogue<'a> {
         Some(self.index.fitting(target, wording.hits(self.cluster_size), wording.role))
     }
 
-    fn first_runnable<'r>(&self, rows: impl IntoIterator<Item = &'r Row>) -> Option<&'static Heading> {
-        let mut rows = rows.into_iter();
-        Heading::of(&rows.find(|row| matches!(self.subject.obstacle(row), Ok(None)))?.question)
-    }
-
-    /// The closest scenario to a question that the store can run.
-    fn offer(&self, id: &str, wording: &Wording<'_>) -> Option<&'static Heading> {
-        if let Some(Ok(rows)) = self.fitting(id, wording) {
-            return self.first_runnable(rows);
-        }
-        self.first_runnable(self.index.link(id)?.targets.iter().flat_map(|target| self.index.rows_of(target)))
-    }
-
     /// The scenario of the first cue that fits. A store without a leader gets a later one that it can run, unless the words name a role.
     fn cued_scenario(&self, wording: &Wording<'_>) -> Option<&str> {
         let scenarios = self.index.cues.scenarios(&wording.meanings);
@@ -87,12 +69,15 @@ impl<'a> StoreCatalogue<'a> {
         if wording.role.is_some() || !self.index.rows_of(first).into_iter().all(lacks_leader) {
             return Some(first);
         }
-        let can_run = |scenario: &&str| self.first_runnable(self.index.rows_of(scenario)).is_some();
+        let can_run = |scenario: &&str| {
+            self.index.rows_of(scenario).into_iter().any(|row| matches!(self.subject.obstacle(row), Ok(None)))
+        };
         scenarios.into_iter().find(can_run).or(Some(first))
     }
 
-    /// Puts the scenario of a cue first. The ranking stays in doubt if the wordings do not support that scenario.
-    fn follow_cue(&self, ranking: &mut Ranking, cued: &'static Heading) {
+    /// Puts the scenario of a cue first. The ranking stays in doubt if the wordings do not support that scenario,
+    /// or if the text may report a symptom that they fit better.
+    fn follow_cue(&self, text: &str, ranking: &mut Ranking, cued: &'static Heading) {
         let Some(&(best, first)) = ranking.entries.first() else { return };
         // A question that is plainly about a rule stays one, although it mentions a fault.
         if first != cued
@@ -103,21 +88,25 @@ impl<'a> StoreCatalogue<'a> {
         }
         let experiment = self.index.experiment_of(cued.id);
         let own = ranking.best_score(|id| self.index.experiment_of(id) == experiment);
-        ranking.is_doubtful = own < CUED_SHARE_MIN * best;
+        let is_contested = ranking.fit() >= GOOD_FIT_MIN && !self.index.cues.is_bare_situation(text);
+        let share_min = if is_contested { CONTESTED_SHARE_MIN } else { CUED_SHARE_MIN };
+        let has_better_symptom = !self.index.cues.is_hypothetical(text)
+            && ranking.entries.iter().any(|(score, other)| other.is_symptom() && *score > own);
+        ranking.is_doubtful = own < share_min * best || has_better_symptom;
         ranking.entries.insert(0, (best * CUED_LEAD, cued));
     }
-}
 
-impl Matcher for StoreCatalogue<'_> {
-    fn rank(&self, text: &str) -> Ranking {
-        let wording = self.index.wording(text);
+    /// The ranking in which an experiment stands out, if one does.
+    fn experiment(&self, text: &str, wording: &Wording<'_>) -> Option<Ranking> {
         let (mut ranking, scenario) = match &wording.named_fault {
             Some(fault) => (self.index.cues.rank(&fault.text), Some(fault.scenario)),
-            None => (self.index.cues.rank(text), self.cued_scenario(&wording)),
+            None => (self.index.cues.rank(text), self.cued_scenario(wording)),
         };
         let cued = scenario.and_then(Heading::of);
-        if let Some(cued) = cued {
-            self.follow_cue(&mut ranking, cued);
+        match cued {
+            Some(cued) => self.follow_cue(text, &mut ranking, cued),
+            None if self.is_same(ranking.best().next()?.id) => {}
+            None => return None,
         }
         for (score, heading) in &mut ranking.entries {
             if !self.is_same(heading.id) && Some(*heading) != cued {
@@ -128,27 +117,35 @@ impl Matcher for StoreCatalogue<'_> {
         let mut experiments = BTreeSet::new();
         ranking.entries.retain(|(_, heading)| experiments.insert(self.index.experiment_of(heading.id)));
         let has_wide_lead = ranking.score(0) >= UNCUED_LEAD_MIN * ranking.score(1);
-        let Some((_, first)) = ranking.entries.first_mut() else { return ranking };
-        ranking.is_doubtful |= self.is_same(first.id) && Some(*first) != cued && !has_wide_lead;
-        ranking.is_doubtful |= self.index.cues.is_unanswered(&wording.meanings);
-        match self.fitting(first.id, &wording) {
-            Some(Ok(rows)) => {
-                *first = rows.first().and_then(|row| Heading::of(&row.question)).unwrap_or(first)
-            }
-            Some(Err(_)) => ranking.is_doubtful = true,
-            None => {}
+        let (_, first) = ranking.entries.first_mut()?;
+        let is_confirmed = Some(*first) == cued || (self.is_same(first.id) && has_wide_lead);
+        if !is_confirmed {
+            return None;
         }
-        ranking
+        if let Some(rows) = self.fitting(first.id, wording) {
+            *first = rows.ok()?.first().and_then(|row| Heading::of(&row.question)).unwrap_or(first);
+        }
+        let is_denied = self.index.rows_of(first.id).iter().any(|row| self.index.is_denied(row, wording));
+        (!is_denied && ranking.clear().is_some()).then_some(ranking)
+    }
+}
+
+impl Matcher for StoreCatalogue<'_> {
+    fn rank(&self, text: &str) -> Ranking {
+        let mut general = self.index.cues.rank(text);
+        // Somebody who reports a symptom wants its causes, and not the experiment with the fault that came before it.
+        let Some(first) = general.best().next().filter(|first| !first.is_symptom()) else { return general };
+        let wording = self.index.wording(text);
+        if self.index.cues.is_unanswered(&wording.meanings) {
+            general.is_doubtful = true;
+            return general;
+        }
+        // Its answer would be that experiment, which the words have not confirmed.
+        general.is_doubtful |= self.is_same(first.id);
+        self.experiment(text, &wording).unwrap_or(general)
     }
 
     fn known(&self, text: &str) -> Option<&'static str> {
         index::known(text).filter(|id| self.mismatch(id, text).is_none())
-    }
-
-    fn offered(&self, entries: &[Scored], text: &str, count: usize) -> Vec<&'static Heading> {
-        let wording = self.index.wording(text);
-        let mut seen = BTreeSet::new();
-        let offers = entries.iter().filter_map(|(_, heading)| self.offer(heading.id, &wording));
-        offers.filter(|heading| seen.insert(heading.id)).take(count).collect()
     }
 }

@@ -6,6 +6,7 @@ use suite::scenario::{Hits, TargetRole};
 
 use super::affected::{Affected, affected_nodes};
 use super::cues::{Cues, places};
+use super::negation::Affirmed;
 use super::terms::stem;
 use super::wording::{Clauses, Noun, are_joined, nearest, nouns};
 
@@ -25,6 +26,7 @@ pub enum RoleFault {
 
 /// `None` if the text does not name the role, or if its fault hits another node.
 pub(in crate::catalogue) fn fault_of_role(text: &str, role: &str, cues: &Cues) -> Option<RoleFault> {
+    let text = &Affirmed::read(text, cues).text;
     let clauses = Clauses::new(text);
     let stems = Vec::from_iter(clauses.words.iter().map(|word| stem(word)));
     let plural = role.strip_suffix('y').map(|start| format!("{start}ies")).unwrap_or_default();

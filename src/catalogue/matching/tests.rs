@@ -101,7 +101,8 @@ fn questions_in_other_words_find_their_entries() {
 
 #[test]
 fn the_blind_questions_are_not_in_the_index() {
-    let queries = include_str!("measured/blind.tsv").lines().filter_map(|line| line.split_once('\t'));
+    let files = [include_str!("measured/blind.tsv"), include_str!("measured/builders.tsv")];
+    let queries = files.into_iter().flat_map(str::lines).filter_map(|line| line.split_once('\t'));
     let known: Vec<_> = queries.filter(|(_, query)| index::known(query).is_some()).collect();
     assert!(known.is_empty(), "{known:?}");
 }
@@ -174,6 +175,50 @@ fn people_in_trouble_find_their_question() {
         ("node does not rejoin after restart", "node-rejoin-catchup"),
     ] {
         assert!(shown(query).contains(&wanted), "{query}: {:?}", shown(query));
+    }
+}
+
+#[test]
+fn a_report_gets_the_symptom_and_a_hypothesis_gets_the_question_about_its_cause() {
+    for (report, symptom, hypothesis, cause) in [
+        (
+            "why does my leader still acknowledge writes after I cut it off",
+            "minority-acknowledges-writes",
+            "what happens to the writes of a leader that is cut off in a minority",
+            "minority-leader-writes",
+        ),
+        (
+            "我的请求为什么执行了两次",
+            "write-applied-twice",
+            "如果客户端重试，会不会执行两次",
+            "retry-duplicate",
+        ),
+    ] {
+        assert_eq!(shown(report).first(), Some(&symptom), "{report}: {:?}", shown(report));
+        assert_eq!(shown(hypothesis).first(), Some(&cause), "{hypothesis}: {:?}", shown(hypothesis));
+    }
+}
+
+#[test]
+fn a_negation_reaches_only_the_faults_that_follow_it_in_its_clause() {
+    let cues: Cues = crate::catalogue::data::items("index-cues.yaml", None).unwrap();
+    for (text, left) in [
+        ("elections although no node has crashed", "elections although no node has"),
+        ("no crashes or partitions, but a slow disk", "but a slow disk"),
+        ("the disk is not full but slow", "the disk, but slow"),
+        ("没有发生网络分区", "没 有 发 生 网 络"),
+    ] {
+        assert_eq!(negation::Affirmed::read(text, &cues).text, left);
+    }
+    for text in [
+        "no, the leader crashed",
+        "no leader after a crash",
+        "does it not crash?",
+        "no space left",
+        "有没有分区",
+    ] {
+        let affirmed = negation::Affirmed::read(text, &cues);
+        assert_eq!((affirmed.text.as_str(), affirmed.denied.len()), (text, 0));
     }
 }
 

@@ -9,6 +9,7 @@ use suite::scenario::{Hits, TargetRole};
 
 use super::affected::{Affected, affected_nodes};
 use super::cues::{Cues, Mention, NamedFault};
+use super::negation::Affirmed;
 use super::share::count;
 use super::terms::words;
 
@@ -28,6 +29,8 @@ pub struct Wording<'c> {
     pub(super) meanings: Vec<&'c str>,
     /// The fault that the question names, if its symptom would lead to another question.
     pub(super) named_fault: Option<NamedFault<'c>>,
+    /// The meanings of the faults that the question denies.
+    pub(in crate::catalogue) denied: Vec<&'c str>,
     /// The role of the node that the fault hits.
     pub role: Option<TargetRole>,
     pub affected: Option<Affected>,
@@ -47,6 +50,8 @@ pub(super) struct Clauses {
 
 impl<'c> Wording<'c> {
     pub(in crate::catalogue) fn read(text: &str, cues: &'c Cues) -> Self {
+        let Affirmed { text, denied } = Affirmed::read(text, cues);
+        let text = text.as_str();
         let clauses = Clauses::new(text);
         let mut mentions = cues.mentions(&clauses.words);
         let is_fault = |mention: &&Mention<'_>| cues.faults.iter().any(|fault| fault == mention.meaning);
@@ -77,7 +82,7 @@ impl<'c> Wording<'c> {
         });
         meanings.extend(hit);
         let named_fault = cues.named_fault(&clauses.words, &mentions, hit);
-        Self { meanings, named_fault, role, affected }
+        Self { meanings, named_fault, denied, role, affected }
     }
 
     /// How many nodes are hit, if the store has this many and the text tells no other size. A role alone is one node.
@@ -101,8 +106,17 @@ impl Clauses {
         Self { words: all, places: starts.windows(2).map(|pair| pair[0]..pair[1]).collect() }
     }
 
+    /// The text with only the words whose positions pass the test. Commas keep its clauses apart.
+    pub(super) fn text(&self, is_kept: impl Fn(usize) -> bool) -> String {
+        let clause = |place: &Range<usize>| {
+            Vec::from_iter(place.clone().filter(|at| is_kept(*at)).map(|at| self.words[at].as_str()))
+                .join(" ")
+        };
+        Vec::from_iter(self.places.iter().map(clause).filter(|clause| !clause.is_empty())).join(", ")
+    }
+
     /// The clause with the word at this position.
-    fn around(&self, at: usize) -> Range<usize> {
+    pub(super) fn around(&self, at: usize) -> Range<usize> {
         self.places.iter().find(|place| place.contains(&at)).cloned().unwrap_or_default()
     }
 

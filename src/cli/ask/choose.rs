@@ -37,7 +37,9 @@ pub(super) fn chosen(args: &Args, scope: Scope<'_>, language: Language) -> Resul
     let is_bare = !args.list && !args.dry_run && !args.is_json();
     if args.all {
         Ok(Chosen::named(
-            Heading::listed().filter(|heading| heading.group != TEXTS).map(|heading| heading.id),
+            Heading::listed()
+                .filter(|heading| heading.group != TEXTS && !heading.is_symptom())
+                .map(|heading| heading.id),
         ))
     } else if let Some(group) = &args.group {
         Ok(Chosen::named(of_group(group)?))
@@ -47,9 +49,9 @@ pub(super) fn chosen(args: &Args, scope: Scope<'_>, language: Language) -> Resul
         if args.browse.is_none() {
             print(&format!("{}\n", show::ways(language)));
         }
-        Ok(Chosen::picked(&browse::walk(args, scope, language)?))
+        Ok(Chosen::picked(&browse::walk(args, language)?))
     } else if args.is_json() {
-        json::print(&json::contents(Catalogue::get()?, language));
+        json::print(&json::contents(Catalogue::get()?, args, language));
         Ok(Chosen::default())
     } else {
         print(&show::groups(&Catalogue::part(&[])?, language));
@@ -99,8 +101,8 @@ fn pick_among(
         if let Some(objection) = scope.objection(closest, &args.query.join(" "), language) {
             print(&format!("{objection}\n"));
         }
-        print(&pick::closest_first(candidates, args, scope, language)?);
-        let others = args.command(if args.names_store() { "--list" } else { "--browse" });
+        print(&pick::closest_first(candidates, args, language)?);
+        let others = args.command("--browse");
         print(&format!("{}{others}\n", localized!(language, "都不是？试试：", "If none fits: ")));
         picked = pick::choose(candidates, language);
     }

@@ -15,6 +15,7 @@ pub(super) mod sentence;
 mod show;
 pub(super) mod sources;
 mod store_file;
+pub(super) mod symptom;
 mod verdict;
 
 use std::path::PathBuf;
@@ -116,15 +117,19 @@ impl Args {
 
     /// The command that asks something else of the same store.
     fn command(&self, what: &str) -> String {
-        let mut command = format!("raftcheck ask {what}");
-        command.extend(self.store.iter().map(|store| format!(" --store {}", shell::path(store))));
-        command.push_str(&self.cluster_options());
+        let mut command = format!("raftcheck ask {what}{}", self.store_options());
         command.extend(self.upgrade_from.iter().map(|old| format!(" --upgrade-from {}", shell::quote(old))));
         command.extend(
             self.outage_limit
                 .map(|limit| format!(" --outage-limit {}", answers::profile::limit::text(limit))),
         );
         command
+    }
+
+    /// The `--store`, `--set` and `--nodes` options, each with a leading space.
+    fn store_options(&self) -> String {
+        let store = self.store.iter().map(|store| format!(" --store {}", shell::path(store)));
+        store.chain([self.cluster_options()]).collect()
     }
 
     /// The `--set` and `--nodes` options, each with a leading space.
@@ -173,7 +178,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let outcome = measured::on_bundled_node(args, &entries, language)?;
     exit = exit.worst(outcome.exit);
     if args.is_json() {
-        let mut document = json::answered(&catalogue, &entries, &results, &chosen.open, language);
+        let mut document = json::answered(&catalogue, &entries, &results, &chosen.open, args, language);
         outcome.add_to(&mut document, language);
         json::print(&document);
         return Ok(exit);
@@ -183,7 +188,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         (exit, results) = demonstrate(args, &entries, language)?;
     }
     print(&show::summary(&results, args.runs, language));
-    print(&pick::unanswered_part(&chosen.open, args, Scope::Catalogue, language));
+    print(&pick::unanswered_part(&chosen.open, args, language));
     Ok(exit)
 }
 
@@ -214,7 +219,7 @@ fn demonstrate(
 ) -> Result<(Exit, Results), Failure> {
     let shown_by = texts.iter().find_map(|entry| match &entry.answer {
         EntryAnswer::Words { shown_by, .. } => shown_by.as_deref(),
-        EntryAnswer::Runs(_) | EntryAnswer::NotYet => None,
+        EntryAnswer::Runs(_) | EntryAnswer::Symptom { .. } | EntryAnswer::NotYet => None,
     });
     let catalogue = Catalogue::part(shown_by.as_slice())?;
     let entries: Vec<&CatalogueEntry> = shown_by.and_then(|id| catalogue.entry(id)).into_iter().collect();
@@ -295,6 +300,7 @@ fn answer(
         say(&show::question(opening, entry, &args.query.join(" "), language));
         match &entry.answer {
             EntryAnswer::Words { text, see, .. } => say(&show::words(text, see, language)),
+            EntryAnswer::Symptom { text, causes } => say(&symptom::answer(text, causes, args, language)),
             EntryAnswer::NotYet => say(&show::not_yet(entry, catalogue, language)),
             EntryAnswer::Runs(runs) => {
                 let situation = |cell: &str| catalogue.situation(&entry.id, cell, language);

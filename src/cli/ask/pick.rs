@@ -1,7 +1,7 @@
 //! A list of questions, and the user's choice among them.
 //!
 //! Invariant: only the closest candidate is shown with an answer. That stands below its own question and is marked, because it may
-//! not be the answer to what was asked.
+//! not be the answer to what was asked. For the same reason, it does not begin with a yes or a no.
 
 use std::fmt::Write as _;
 use std::io::{self, BufRead, IsTerminal, Write as _};
@@ -12,36 +12,19 @@ use util::exit::Failure;
 use util::stdout;
 
 use super::Args;
-use super::scope::Scope;
 use super::show::{first_paragraph, prose};
 use crate::catalogue::{Catalogue, Heading};
 
 /// The questions under a title, with numbers.
-pub(super) fn list(
-    title: &str,
-    questions: &[&Heading],
-    args: &Args,
-    scope: Scope<'_>,
-    language: Language,
-) -> String {
-    format!("{title}\n\n{}\n", numbered(1, questions, args, scope, language))
+pub(super) fn list(title: &str, questions: &[&Heading], args: &Args, language: Language) -> String {
+    format!("{title}\n\n{}\n", numbered(1, questions, args, language))
 }
 
-fn numbered(
-    first: usize,
-    questions: &[&Heading],
-    args: &Args,
-    scope: Scope<'_>,
-    language: Language,
-) -> String {
+fn numbered(first: usize, questions: &[&Heading], args: &Args, language: Language) -> String {
     let mut text = String::new();
     for (number, question) in (first..).zip(questions) {
-        let _ = writeln!(
-            text,
-            "{number:3}  {}\n     {}",
-            scope.title(question, language),
-            args.command(question.id)
-        );
+        let _ =
+            writeln!(text, "{number:3}  {}\n     {}", question.question(language), args.command(question.id));
     }
     text
 }
@@ -50,7 +33,6 @@ fn numbered(
 pub(super) fn closest_first(
     candidates: &[&Heading],
     args: &Args,
-    scope: Scope<'_>,
     language: Language,
 ) -> Result<String, Failure> {
     let Some((closest, others)) = candidates.split_first() else { return Ok(String::new()) };
@@ -59,7 +41,7 @@ pub(super) fn closest_first(
         "不能确定你问的是哪个问题。最接近的是：",
         "It is not clear which question you mean. This is the closest one:"
     );
-    let mut text = list(&title, &[*closest], args, scope, language);
+    let mut text = list(&title, &[*closest], args, language);
     let catalogue = Catalogue::part(&[closest.id])?;
     if let Some(answer) = catalogue.entry(closest.id).and_then(|entry| catalogue.general_answer(entry)) {
         let label = match args.names_store() {
@@ -70,23 +52,30 @@ pub(super) fn closest_first(
             ),
             false => localized!(language, "它的简答（没有运行）：", "Its short answer, without a run: "),
         };
-        text += &prose(&format!("{label}{}", first_paragraph(answer.text(language))));
+        text += &prose(&format!("{label}{}", first_paragraph(without_verdict(answer.text(language)))));
         text.push('\n');
     }
     if !others.is_empty() {
         let title = localized!(language, "也可能是：", "You may also mean:");
-        let _ = writeln!(text, "{title}\n\n{}", numbered(2, others, args, scope, language));
+        let _ = writeln!(text, "{title}\n\n{}", numbered(2, others, args, language));
     }
     Ok(text)
 }
 
+/// An answer without its first sentence, if that is a bare yes or no.
+fn without_verdict(answer: &str) -> &str {
+    const VERDICTS: &str =
+        "Yes No 是 是的 不是 能 不能 会 不会 可以 不可以 不行 要 不要 需要 不需要 必须 不必须 安全 不安全";
+    let is_verdict = |(first, _): &(&str, &str)| VERDICTS.split(' ').any(|verdict| verdict == *first);
+    answer
+        .trim()
+        .split_once(['.', '。', '：'])
+        .filter(is_verdict)
+        .map_or(answer, |(_, rest)| rest.trim_start())
+}
+
 /// The candidates for a part of the question that was not clear, if there are any.
-pub(super) fn unanswered_part(
-    candidates: &[&Heading],
-    args: &Args,
-    scope: Scope<'_>,
-    language: Language,
-) -> String {
+pub(super) fn unanswered_part(candidates: &[&Heading], args: &Args, language: Language) -> String {
     if candidates.is_empty() {
         return String::new();
     }
@@ -95,7 +84,7 @@ pub(super) fn unanswered_part(
         "\n问题的另一部分还没有作答。可能是：",
         "\nAnother part of your question has no answer yet. It may be one of these:"
     );
-    list(&title, candidates, args, scope, language)
+    list(&title, candidates, args, language)
 }
 
 /// Whether somebody sits at a terminal.
@@ -145,7 +134,14 @@ fn positions(line: &str, count: usize) -> Option<Vec<usize>> {
 
 #[cfg(test)]
 mod tests {
-    use super::positions;
+    use super::{positions, without_verdict};
+
+    #[test]
+    fn the_answer_of_a_candidate_loses_only_a_bare_verdict() {
+        assert_eq!(without_verdict("No. Its vote is gone."), "Its vote is gone.");
+        assert_eq!(without_verdict("不可以：它的选票没了。"), "它的选票没了。");
+        assert_eq!(without_verdict("No write succeeds. Reads do."), "No write succeeds. Reads do.");
+    }
 
     #[test]
     fn only_listed_numbers_are_a_choice() {

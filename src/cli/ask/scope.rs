@@ -1,6 +1,6 @@
-//! The questions that `ask` chooses from: the whole catalogue, or those that can be measured on a store.
+//! How `ask` matches a question: by its words alone, or also by the experiments that a store offers.
 //!
-//! Invariant: a question of a store is offered under the title of its scenario, which is also what "Understood as" prints.
+//! Invariant: both offer the whole catalogue, under the same titles.
 
 use suite::scenario::TargetRole;
 use suite::{Language, localized};
@@ -14,33 +14,12 @@ pub(super) enum Scope<'a> {
     Store(&'a StoreCatalogue<'a>),
 }
 
-impl<'a> Scope<'a> {
+impl Scope<'_> {
     pub(super) fn find(self, query: &str) -> QueryResult {
         match self {
             Scope::Catalogue => find(query),
             Scope::Store(store) => store.find(query),
         }
-    }
-
-    /// What a menu offers for the questions with these names, each once.
-    pub(super) fn offered(self, ids: &[String]) -> Vec<&'static Heading> {
-        let mut offered = Vec::new();
-        for id in ids {
-            let heading = match self {
-                Scope::Catalogue => Heading::of(id),
-                Scope::Store(store) => store.measurable(id),
-            };
-            offered.extend(heading.filter(|heading| !offered.contains(heading)));
-        }
-        offered
-    }
-
-    pub(super) fn title(self, heading: &'a Heading, language: Language) -> &'a str {
-        let row = match self {
-            Scope::Catalogue => None,
-            Scope::Store(store) => store.index().rows_of(heading.id).first().copied(),
-        };
-        row.map_or(heading.question(language), |row| row.title.text(language).trim())
     }
 
     /// Why the closest question does not answer the query, if its rows contradict it.

@@ -49,16 +49,7 @@ fn paragraphs(text: &str) -> String {
 
 /// All questions by group. `unwritten` has those without a suite.
 pub(super) fn groups(unwritten: &Catalogue, language: Language) -> String {
-    let style = style();
-    let mut text = String::new();
-    for (letter, ..) in GROUPS {
-        let _ = writeln!(text, "{}", style.bold(&format!("{letter}  {}", group_title(letter, language))));
-        let headings = || Heading::listed().filter(|heading| heading.group == letter);
-        let width = headings().map(|heading| heading.id.len()).max().unwrap_or(0);
-        for heading in headings() {
-            let _ = writeln!(text, "  {:width$}  {}", heading.id, heading.question(language));
-        }
-    }
+    let mut text = by_group(&Vec::from_iter(Heading::listed()), language);
     let missing = unwritten.entries().filter(|entry| Heading::of(&entry.id).is_none()).count();
     if missing > 0 {
         let what = localized!(language, "个问题还没有套件。", "questions have no suite yet.");
@@ -67,13 +58,30 @@ pub(super) fn groups(unwritten: &Catalogue, language: Language) -> String {
     format!("{text}\n{}", ways(language))
 }
 
+/// These questions under the titles of their groups.
+pub(super) fn by_group(questions: &[&Heading], language: Language) -> String {
+    let style = style();
+    let mut text = String::new();
+    for (letter, ..) in GROUPS {
+        let headings = || questions.iter().filter(|heading| heading.group == letter);
+        let Some(width) = headings().map(|heading| heading.id.len()).max() else { continue };
+        let _ = writeln!(text, "{}", style.bold(&format!("{letter}  {}", group_title(letter, language))));
+        for heading in headings() {
+            let _ = writeln!(text, "  {:width$}  {}", heading.id, heading.question(language));
+        }
+    }
+    text
+}
+
 /// The ways to a question.
 pub(super) fn ways(language: Language) -> String {
     localized!(
         language,
-        "用自己的话提问：raftcheck ask 五台挂了三台还能写吗\n按菜单查找：raftcheck ask --browse\n全部问题：raftcheck ask --list\n\
+        "用自己的话提问：raftcheck ask 五台挂了三台还能写吗\n描述症状：raftcheck ask 为什么选举一直结束不了\n\
+         按菜单查找：raftcheck ask --browse\n全部问题：raftcheck ask --list\n\
          在自己的存储上实测：raftcheck ask --store my-kv.yaml 两台机器断电会怎样\n",
         "Ask in your own words: raftcheck ask three of five servers are down\n\
+         Describe a symptom: raftcheck ask why do elections never end\n\
          Find a question by menus: raftcheck ask --browse\nAll questions: raftcheck ask --list\n\
          Measure it on your store: raftcheck ask --store my-kv.yaml what if two nodes lose power\n"
     )

@@ -7,10 +7,12 @@ use std::fmt::Write as _;
 use suite::{Expect, Language, Suite, localized};
 
 use crate::catalogue::results::{CellResult, EntryResult, Results, digest};
+use crate::catalogue::symptom::Cause;
 use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Runs, group_title};
 use crate::cli::ask::figures::Figures;
 use crate::cli::ask::sentence::{Mark, outcome, sentence};
 use crate::cli::ask::sources;
+use crate::cli::ask::symptom::PLACEHOLDER;
 
 pub(super) const LANGUAGES: [Language; 2] = [Language::Zh, Language::En];
 
@@ -30,7 +32,7 @@ pub(super) fn file(group: char) -> String {
 pub(super) fn cover(catalogue: &Catalogue, results: &Results) -> String {
     let mut text = format!("{GENERATED}# Answers\n\n");
     text.push_str(
-        "These questions about Raft were answered by runs on real processes. `raftcheck ask ID` repeats a run. By number: \
+        "Most of these questions about Raft were answered by runs on real processes. `raftcheck ask ID` repeats a run. By number: \
          [中文](zh/numbers.md), [English](en/numbers.md).\n\n",
     );
     text.push_str(
@@ -155,8 +157,27 @@ fn one(
                 let _ = writeln!(text, "\n{}: {}", localized!(language, "参见", "See"), see.join(", "));
             }
         }
+        EntryAnswer::Symptom { text: first_look, causes } => {
+            let _ =
+                write!(text, "{}\n\n{}", first_look.text(language), cause_table(catalogue, causes, language));
+        }
         EntryAnswer::NotYet => {}
         EntryAnswer::Runs(runs) => text.push_str(&answered(catalogue, entry, runs, result, language)),
+    }
+    text
+}
+
+fn cause_table(catalogue: &Catalogue, causes: &[Cause], language: Language) -> String {
+    let heads = localized!(
+        language,
+        "| 可能的原因 | 在你的存储上测试 | 原理 |",
+        "| likely cause | test on your store | explanation |"
+    );
+    let mut text = format!("{heads}\n|---|---|---|\n");
+    for cause in causes {
+        let why = catalogue.entry(&cause.question).map(|entry| link(entry, language)).unwrap_or_default();
+        let (what, command) = (cause.text.text(language), cause.test.command());
+        let _ = writeln!(text, "| {what} | `{command} --store {PLACEHOLDER}` | {why} |");
     }
     text
 }

@@ -1,5 +1,7 @@
 //! What `raftcheck ask --store` offers and plans for a minimal store file.
 
+use std::process::Command;
+
 use serde_json::Value;
 
 use crate::support::minimal_store::ask;
@@ -33,26 +35,54 @@ fn a_rule_gets_the_general_answer_and_the_closest_question() {
         .prints("将运行");
 }
 
+fn json(command: &mut Command, code: i32) -> Value {
+    serde_json::from_str(&finish(command.arg("--json")).exits(code).stdout).unwrap()
+}
+
 #[test]
-fn only_what_the_store_can_run_is_offered() {
+fn a_store_is_offered_the_whole_catalogue() {
     let place = Place::new();
-    let json = |arguments: &[&str], code| -> Value {
-        serde_json::from_str(&finish(&mut ask(&place, arguments)).exits(code).stdout).unwrap()
-    };
-    let listed = json(&["--list", "--json"], 0);
-    let can_run = |id: &Value| {
-        let question = listed["questions"].as_array().unwrap().iter().find(|question| question["id"] == *id);
-        question.is_some_and(|question| question["measured"]["rows"][0]["verdict"].is_null())
-    };
-    let unclear = json(&["the leader restarts with an empty disk", "--json"], 64);
-    let candidates = unclear["candidates"].as_array().unwrap();
-    assert!(candidates.len() == 5 && candidates.iter().all(|question| can_run(&question["id"])), "{unclear}");
+    let query = "a question about snapshots";
+    let candidates = |command: &mut Command| json(command, 64)["candidates"].take();
+    assert_eq!(candidates(&mut ask(&place, &[query])), candidates(&mut raftcheck(&["ask", query])));
+    finish(&mut ask(&place, &["--browse", "change", "service"])).exits(0).prints("prevote-mixed-upgrade");
+    finish(&mut ask(&place, &["--list"])).exits(0).prints("endless-elections").prints("t-term");
+    let general = json(&mut ask(&place, &["--list"]), 0)["general"].take();
+    assert!(general.as_array().unwrap().iter().any(|question| question["id"] == "voted-for-lost"));
+    assert!(!place.out().exists(), "nothing was run");
+}
+
+#[test]
+fn an_experiment_that_hits_another_role_is_only_a_candidate() {
+    let place = Place::new();
     finish(&mut ask(&place, &["the leader restarts with an empty disk"]))
         .exits(64)
         .prints("You ask about the leader");
-    let menu =
-        finish(&mut ask(&place, &["--browse", "change", "service"])).exits(0).prints("rolling-restart");
-    assert!(!menu.stdout.contains("add-empty-server") && !menu.stdout.contains("prevote"), "{menu}");
+}
+
+#[test]
+fn a_question_that_cannot_be_measured_gets_its_own_general_answer() {
+    let place = Place::new();
+    finish(&mut ask(&place, &["must votedFor be persisted?", "--dry-run"]))
+        .exits(0)
+        .prints("raftcheck ask voted-for-lost")
+        .prints("The general answer:")
+        .prints("raftcheck run rules --cell vote --store ");
+    finish(&mut ask(&place, &["leader-transfer", "--lang", "en"]))
+        .exits(4)
+        .prints("cannot be measured on this store. The general answer");
+}
+
+#[test]
+fn a_symptom_gets_its_causes_with_commands_for_the_store() {
+    let place = Place::new();
+    let query = "why does my cluster keep electing new leaders when nothing has crashed";
+    let answer = json(&mut ask(&place, &[query]), 0)["questions"][0].take();
+    assert_eq!(answer["id"], "unstable-leader");
+    assert_eq!(answer["causes"][0]["question"], "election-timeout-choice");
+    let command = answer["causes"][0]["command"].as_str().unwrap();
+    assert!(command.starts_with("raftcheck run race --store ") && command.contains("minimal.yaml --set "));
+    finish(&mut ask(&place, &[query])).exits(0).prints("likely causes").prints(command);
     assert!(!place.out().exists(), "nothing was run");
 }
 

@@ -52,6 +52,19 @@ fn the_understood_question_comes_first() {
 }
 
 #[test]
+fn a_symptom_gets_its_causes_in_the_language_of_the_question() {
+    for (query, title) in
+        [("where did my acknowledged write go", "likely causes"), ("我已经确认的写入去哪了", "可能的原因")]
+    {
+        finish(&mut raftcheck(&["ask", query]))
+            .exits(0)
+            .prints(title)
+            .prints("raftcheck run rules --cell waiter --store my-kv.yaml\n")
+            .prints("raftcheck ask ghost-write\n");
+    }
+}
+
+#[test]
 fn two_parts_get_two_answers() {
     let query = "What if the master's drive fills up? What if four of seven servers are down?";
     let done = finish(&mut raftcheck(&["ask", query, "--dry-run", "--format", "json"])).exits(0);

@@ -1,6 +1,6 @@
 //! `raftcheck ask --store`: the answer is measured on the user's store, by a black-box scenario.
 //!
-//! Invariant: the general answer appears only where no scenario answers the question itself, and is marked as general.
+//! Invariant: the general answer appears only where no scenario answers the question itself on this store, and is marked as general.
 
 mod conclusion;
 mod json;
@@ -73,7 +73,6 @@ pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
     let is_list =
         args.list || (query.trim().is_empty() && !args.all && args.group.is_none() && args.browse.is_none());
     let mut open: Vec<&Heading> = Vec::new();
-    let mut unanswered = String::new();
     let mut questions = if is_list || args.all {
         select::all(&index)
     } else if let Some(group) = &args.group {
@@ -87,7 +86,6 @@ pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
     } else {
         let store = StoreCatalogue::new(&index, &subject)?;
         let chosen = choose::chosen(args, Scope::Store(&store), language)?;
-        unanswered = pick::unanswered_part(&chosen.open, args, Scope::Store(&store), language);
         open.clone_from(&chosen.open);
         let wording = args.cell.is_empty().then_some(query.as_str());
         select::of_names(&index, &chosen, wording, &mut subject)?
@@ -98,7 +96,7 @@ pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
     select::keep_cells(&mut questions, &args.cell)?;
     let ids: Vec<String> = questions.iter().map(|question| question.id.clone()).collect();
     let ids: Vec<&str> = ids.iter().map(String::as_str).collect();
-    let needs_texts = args.is_json() || questions.iter().any(|question| question.relation != Relation::Same);
+    let needs_texts = args.is_json() || questions.iter().any(|question| !question.is_one_of_many);
     let catalogue = Catalogue::part(if needs_texts { &ids } else { &[] })?;
     let opening = if args.query.is_empty() {
         String::new()
@@ -106,24 +104,29 @@ pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
         localized!(language, "理解为：", "Understood as: ")
     };
     let session = Session { args, subject: &subject, catalogue: &catalogue, opening: &opening, language };
+    let general = select::general(&index);
     let outcome = if is_list {
         let outcome = session.plan(questions)?;
         session.print(&conclusion::list(index.broad_questions(), language));
-        session.print(&show::list(&outcome.questions, args, language));
+        session.print(&show::list(&outcome.questions, &general, args, language));
         outcome
     } else {
         session.answer(questions)?
     };
     if args.is_json() {
         let entries: Vec<&CatalogueEntry> = ids.iter().filter_map(|id| catalogue.entry(id)).collect();
-        let mut document = super::json::answered(&catalogue, &entries, &Results::default(), &open, language);
+        let mut document =
+            super::json::answered(&catalogue, &entries, &Results::default(), &open, args, language);
         outcome.add_to(&mut document, language);
+        if is_list {
+            document["general"] = super::json::titles(&general, language);
+        }
         super::json::print(&document);
     }
     for advice in outcome.questions.iter().filter_map(|answered| answered.deeper_test(args, language)) {
         session.print(&advice);
     }
-    session.print(&unanswered);
+    session.print(&pick::unanswered_part(&open, args, language));
     Ok(outcome.exit)
 }
 
@@ -177,10 +180,10 @@ impl Session<'_> {
         }
     }
 
-    fn heading(&self, question: &Question) -> String {
-        match &question.broad {
+    fn heading(&self, answered: &Answered) -> String {
+        match &answered.question.broad {
             Some(broad) => conclusion::heading(self.opening, broad, self.args, self.language),
-            None => show::heading(self.opening, question, self.catalogue, self.args, self.language),
+            None => show::heading(self.opening, answered, self.catalogue, self.args, self.language),
         }
     }
 
@@ -200,8 +203,7 @@ impl Session<'_> {
 
     fn answer(&self, questions: Vec<Question>) -> Result<Outcome, Failure> {
         let mut outcome = self.plan(questions)?;
-        let mut has_runs =
-            outcome.questions.iter().any(|answered| answered.answers.len() < answered.question.rows.len());
+        let mut has_runs = outcome.questions.iter().any(Answered::can_run);
         if has_runs && !self.args.dry_run {
             has_runs = self.check_host(&mut outcome)?;
         }
@@ -209,7 +211,7 @@ impl Session<'_> {
             let blocks: Vec<String> = outcome
                 .questions
                 .iter()
-                .map(|answered| self.heading(&answered.question) + &show::planned(answered, self.language))
+                .map(|answered| self.heading(answered) + &show::planned(answered, self.language))
                 .collect();
             self.print(&blocks.join("\n"));
             if self.args.dry_run {
@@ -232,8 +234,7 @@ impl Session<'_> {
             let is_own = |answer: &&Answer| question.rows.iter().any(|row| row.id() == answer.id());
             answers.extend(host.untested.iter().filter(is_own).cloned());
         }
-        let has_runs =
-            outcome.questions.iter().any(|answered| answered.answers.len() < answered.question.rows.len());
+        let has_runs = outcome.questions.iter().any(Answered::can_run);
         if has_runs {
             host.sentences(self.language).iter().for_each(|line| report::terminal::note(line));
         }
@@ -249,7 +250,7 @@ impl Session<'_> {
             questions.iter().flat_map(|question| &question.rows).map(Row::id),
         )?;
         interrupt::watch()?;
-        let mut tasks = self.tasks(&questions);
+        let mut tasks = self.tasks(&questions, &outcome.questions);
         // A single question is shown at once, so that the user can stop if it was misunderstood.
         if let ([_], Some(first)) = (questions.as_slice(), tasks.first_mut()) {
             self.print(&(std::mem::take(&mut first.heading) + "\n"));
@@ -301,11 +302,12 @@ impl Session<'_> {
         Ok(())
     }
 
-    fn tasks<'q>(&self, questions: &'q [Question]) -> Vec<Task<'q>> {
+    /// `planned` has the same questions, with the answers of the rows that cannot run.
+    fn tasks<'q>(&self, questions: &'q [Question], planned: &[Answered]) -> Vec<Task<'q>> {
         let mut tasks = Vec::new();
         for (position, question) in questions.iter().enumerate() {
             let gap = if questions.len() > 1 { "\n" } else { "" };
-            let heading = format!("{gap}{}", self.heading(question));
+            let heading = format!("{gap}{}", self.heading(&planned[position]));
             tasks.push(Task { question: position, row: question.rows.first(), heading });
             let others = question.rows.iter().skip(1);
             tasks.extend(others.map(|row| Task {
@@ -335,6 +337,11 @@ impl Session<'_> {
 }
 
 impl Answered {
+    /// Before the runs: whether neither the store file nor the host has ruled out all rows.
+    fn can_run(&self) -> bool {
+        self.answers.len() < self.question.rows.len()
+    }
+
     /// The worst exit code of the question's rows.
     /// A row that the store file rules out does not count if it does not apply, or if another scenario took its place.
     fn exit(&self) -> Exit {

@@ -9,7 +9,7 @@ use suite::scenario::Hits;
 use util::exit::Failure;
 
 use crate::catalogue::black_box::{BlackBoxIndex, BroadQuestion, Relation};
-use crate::catalogue::{Affected, Catalogue, RoleFault};
+use crate::catalogue::{Affected, Catalogue, Heading, RoleFault};
 use crate::cli::ask::Args;
 use crate::cli::ask::choose::Chosen;
 
@@ -53,7 +53,13 @@ pub(super) fn all(index: &BlackBoxIndex) -> Vec<Question> {
     scenarios.map(question).collect()
 }
 
-/// The scenarios that the questions of a group lead to.
+/// The questions of the catalogue that no scenario answers. A store gets their general answers.
+pub(super) fn general(index: &BlackBoxIndex) -> Vec<&'static Heading> {
+    let is_measured = |id| index.link(id).is_some_and(|link| link.relation == Relation::Same);
+    Heading::listed().filter(|heading| !is_measured(heading.id)).collect()
+}
+
+/// The scenarios that the questions of a group lead to. If there is none, as for the symptoms, it is those questions.
 pub(super) fn of_group(index: &BlackBoxIndex, names: &[&str]) -> Vec<Question> {
     let targets = names.iter().filter_map(|name| index.link(name)?.targets.first());
     let wanted: Vec<&Row> = targets.flat_map(|target| index.rows_of(target)).collect();
@@ -62,6 +68,9 @@ pub(super) fn of_group(index: &BlackBoxIndex, names: &[&str]) -> Vec<Question> {
         question.rows.retain(|row| wanted.contains(&row));
     }
     questions.retain(|question| !question.rows.is_empty());
+    if questions.is_empty() {
+        questions.extend(names.iter().map(|name| Question::new(name, Relation::Related, Vec::new())));
+    }
     questions
 }
 
@@ -167,10 +176,11 @@ fn narrow(
     subject: &mut Subject,
 ) -> Result<(), Failure> {
     let Some(scenario) = question.rows.first().map(|row| row.question.clone()) else { return Ok(()) };
+    let wording = index.wording(query);
     if question.relation != Relation::Same {
+        question.rows.retain(|row| !index.is_denied(row, &wording));
         return Ok(());
     }
-    let wording = index.wording(query);
     let counted = wording.affected.filter(|_| index.family_of(&scenario).is_some());
     let cluster_size = match counted {
         Some(affected) => adopt_size(affected, subject)?,

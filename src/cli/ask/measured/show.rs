@@ -12,12 +12,13 @@ use suite::scenario::{Hits, Topic};
 use suite::{Language, localized};
 
 use super::Answered;
-use super::select::{Question, Reading};
-use crate::catalogue::Catalogue;
+use super::select::Reading;
 use crate::catalogue::black_box::Relation;
-use crate::cli::ask::Args;
+use crate::catalogue::symptom::CauseTest;
+use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, Heading};
 use crate::cli::ask::sentence::sentence;
-use crate::cli::ask::show::prose;
+use crate::cli::ask::show::{by_group, prose};
+use crate::cli::ask::{Args, symptom};
 
 const INDENT: &str = "      ";
 
@@ -28,37 +29,38 @@ fn style() -> Style {
 /// The question, and what is run for it if that is another question.
 pub(super) fn heading(
     opening: &str,
-    question: &Question,
+    answered: &Answered,
     catalogue: &Catalogue,
     args: &Args,
     language: Language,
 ) -> String {
     let style = style();
+    let question = &answered.question;
     let scenario = question.rows.last().map(|row| (row.title.text(language), row.question.as_str()));
     let titled = |opening: &str, title: &str, id: &str| {
         format!("{opening}{}\n{}\n", style.bold(title.trim()), style.faint(&args.command(id)))
     };
-    let entry = if question.relation == Relation::Same { None } else { catalogue.entry(&question.id) };
-    let Some(entry) = entry else {
+    let entry = catalogue.entry(&question.id);
+    let Some(entry) = entry.filter(|_| question.relation != Relation::Same) else {
         let (title, id) = scenario.unwrap_or((&question.id, &question.id));
         let reading = question.reading.map(|source| reading(source, language)).unwrap_or_default();
-        return titled(opening, title, id) + &reading;
+        let unmeasured = entry.filter(|_| !question.is_one_of_many && !answered.can_run());
+        let general = unmeasured.map(|entry| general_answer(entry, Relation::Same, catalogue, language));
+        return titled(opening, title, id) + &reading + &general.unwrap_or_default();
     };
     let mut text = titled(opening, entry.question.text(language), &entry.id);
-    text += &match question.relation {
-        Relation::Rule => localized!(
+    if let EntryAnswer::Symptom { text: first_look, causes } = &entry.answer {
+        return text + &symptom::answer(first_look, causes, args, language);
+    }
+    text += &general_answer(entry, question.relation, catalogue, language);
+    text.push('\n');
+    if let Some(test) = CauseTest::of_rules_on(&entry.id) {
+        let opening = localized!(
             language,
-            "\n这个问题问的是 Raft 的一条规则，真实的存储没有这样的开关。一般性的回答是：\n",
-            "\nThis question is about a rule of Raft, and a real store has no switch for it. The general answer:\n"
-        ),
-        Relation::Same | Relation::Related => localized!(
-            language,
-            "\n这个问题无法通过从外部做实验来回答。一般性的回答是：\n",
-            "\nNo experiment from outside a store answers this question. The general answer:\n"
-        ),
-    };
-    if let Some(answer) = catalogue.general_answer(entry) {
-        let _ = writeln!(text, "\n{}", prose(answer.text(language)));
+            "检查你的存储是否遵守这条规则：",
+            "To test whether your store keeps this rule: "
+        );
+        let _ = writeln!(text, "{opening}{}\n", symptom::command(&test, args));
     }
     match scenario {
         Some((title, id)) => {
@@ -78,6 +80,35 @@ pub(super) fn heading(
             format!("{text}{nothing}{}\n", args.command("--list"))
         }
     }
+}
+
+/// The answer of the catalogue, after a sentence that says why it was not measured.
+fn general_answer(
+    entry: &CatalogueEntry,
+    relation: Relation,
+    catalogue: &Catalogue,
+    language: Language,
+) -> String {
+    let title = entry.question.text(language).trim();
+    let reason = match relation {
+        Relation::Same => localized!(
+            language,
+            "这个问题无法在这个存储上实测。对于“{title}”，一般性的回答是：",
+            "This question cannot be measured on this store. The general answer to \"{title}\":"
+        ),
+        Relation::Rule => localized!(
+            language,
+            "这个问题问的是 Raft 的一条规则，真实的存储没有这样的开关。一般性的回答是：",
+            "This question is about a rule of Raft, and a real store has no switch for it. The general answer:"
+        ),
+        Relation::Related => localized!(
+            language,
+            "这个问题无法通过从外部做实验来回答。一般性的回答是：",
+            "No experiment from outside a store answers this question. The general answer:"
+        ),
+    };
+    let answer = catalogue.general_answer(entry).map_or("", |answer| answer.text(language));
+    format!("\n{reason}\n\n{}", prose(answer))
 }
 
 fn reading(Reading { hits, cluster_size }: Reading, language: Language) -> String {
@@ -205,8 +236,8 @@ pub(super) fn planned(answered: &Answered, language: Language) -> String {
     text
 }
 
-/// All questions by topic, with what keeps their rows from running on this store.
-pub(super) fn list(questions: &[Answered], args: &Args, language: Language) -> String {
+/// All questions by topic, with what keeps their rows from running on this store. The `general` ones follow.
+pub(super) fn list(questions: &[Answered], general: &[&Heading], args: &Args, language: Language) -> String {
     let style = style();
     let width = questions.iter().map(|answered| answered.question.id.len()).max().unwrap_or(0);
     let mut text = String::new();
@@ -223,14 +254,19 @@ pub(super) fn list(questions: &[Answered], args: &Args, language: Language) -> S
             let _ = writeln!(text, "  {:width$}    {}", "", style.warn(&untested));
         }
     }
-    let all = questions.len();
-    let possible =
-        questions.iter().filter(|answered| answered.answers.len() < answered.question.rows.len()).count();
+    let title = localized!(
+        language,
+        "以下问题会得到一般性的回答，不在你的存储上实测。",
+        "The following questions get a general answer, which is not measured on your store."
+    );
+    let _ = write!(text, "\n{title}\n\n{}", by_group(general, language));
+    let (all, others) = (questions.len(), general.len());
+    let possible = questions.iter().filter(|answered| answered.can_run()).count();
     let command = args.command(&localized!(language, "问题", "QUESTION"));
     text += &localized!(
         language,
-        "\n{all} 个问题中有 {possible} 个可以在这个存储上实测：{command}\n",
-        "\n{possible} of {all} questions can be measured on this store: {command}\n"
+        "\n{all} 个问题中有 {possible} 个可以在这个存储上实测，另有 {others} 个问题有一般性的回答：{command}\n",
+        "\n{possible} of {all} questions can be measured on this store, and {others} more have a general answer: {command}\n"
     );
     text
 }

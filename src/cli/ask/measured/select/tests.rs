@@ -1,7 +1,7 @@
 //! Questions in the words of operators, and the rows that they reach on a store.
 
 use super::*;
-use crate::catalogue::{QueryResult, StoreCatalogue, Understood};
+use crate::catalogue::{QueryResult, StoreCatalogue, Understood, find};
 
 fn subject(nodes: Option<u16>) -> Subject {
     crate::cli::ask::subject(Some("etcd-gateway".as_ref()), &[], nodes).unwrap()
@@ -117,6 +117,8 @@ fn the_rows_hit_what_the_words_say_is_hit() {
     let index = BlackBoxIndex::read().unwrap();
     for (query, row) in [
         ("do we lose data if the leader crashes", "unavailability-during-election/leader"),
+        ("所有节点重启", "restart-all-recovers/all"),
+        ("do we lose commits in a failover", "unavailability-during-election/leader"),
         ("we have three nodes, and the leader crashes", "unavailability-during-election/leader"),
         ("does the leader hang if a follower dies", "one-of-three-down/follower"),
         ("the leader and one follower crash", "majority-down/majority"),
@@ -138,14 +140,21 @@ fn a_question_that_names_a_fault_is_not_broad() {
     let id = |query| broad(&index, query).map(|question| question.id);
     for (query, wanted) in [
         ("can I lose acknowledged writes", "lost-writes"),
+        ("can my store lose data", "lost-writes"),
         ("会丢数据吗", "lost-writes"),
         ("can reads be stale", "stale-reads"),
         ("how long is a failover", "failover-time"),
     ] {
         assert_eq!(id(query).as_deref(), Some(wanted), "{query}");
     }
-    for query in ["断电会丢数据吗", "can follower reads be stale", "do I lose data if it floods", "", "!"]
-    {
+    for query in [
+        "断电会丢数据吗",
+        "can follower reads be stale",
+        "do I lose data if it floods",
+        "my acknowledged write disappeared",
+        "",
+        "!",
+    ] {
         assert_eq!(id(query), None, "{query}");
     }
 }
@@ -196,5 +205,75 @@ fn linearizability_is_decided_by_the_rows_on_stale_reads_and_lost_writes() {
         "is it consistent after a power failure",
     ] {
         assert!(rows(query).is_empty(), "{query}");
+    }
+}
+
+/// With `--nocapture`, it prints the figures.
+#[test]
+fn the_words_of_builders_find_the_same_questions_with_and_without_a_store() {
+    let index = BlackBoxIndex::read().unwrap();
+    let subject = subject(None);
+    let catalogue = StoreCatalogue::new(&index, &subject).unwrap();
+    let file = include_str!("../../../../catalogue/matching/measured/builders.tsv");
+    let lines = Vec::from_iter(file.lines().filter_map(|line| line.split_once('\t')));
+    let (mut first, mut wrong) = ([0; 2], Vec::new());
+    for (labels, query) in &lines {
+        let is_right = |id: &str| {
+            let experiment = |label| index.link(label).filter(|link| link.relation == Relation::Same);
+            let is_measured_by = |label| experiment(label).is_some_and(|link| link.targets[0] == id);
+            labels.split(' ').any(|label| label == id || is_measured_by(label))
+        };
+        let QueryResult::Words(Understood { meant, candidates }) = find(query) else { panic!("{query}") };
+        let general = match meant.is_empty() {
+            true => Err(Vec::from_iter(candidates.iter().map(|heading| heading.id))),
+            false => Ok(Vec::from_iter(meant.into_iter().map(str::to_owned))),
+        };
+        let on_store =
+            outcome(&catalogue, query).map(|all| Vec::from_iter(all.into_iter().map(|one| one.id)));
+        if let (Err(general), Err(on_store)) = (&general, &on_store) {
+            assert_eq!(general, on_store, "{query}");
+        }
+        for (count, outcome) in first.iter_mut().zip([general, on_store]) {
+            match outcome {
+                Ok(ids) if ids.iter().any(|id| is_right(id)) => *count += 1,
+                Ok(ids) => wrong.push(format!("{query} -> {ids:?}")),
+                Err(ids) => *count += usize::from(ids.first().is_some_and(|id| is_right(id))),
+            }
+        }
+    }
+    let (all, [general, on_store]) = (lines.len(), first);
+    println!("{all} questions: right answer or first candidate {general}, with a store {on_store}");
+    assert!(wrong.is_empty(), "{wrong:#?}");
+    assert!(10 * general.min(on_store) >= 9 * all, "{first:?} of {all}");
+}
+
+#[test]
+fn a_denied_fault_is_not_planned() {
+    let index = BlackBoxIndex::read().unwrap();
+    let subject = subject(None);
+    let catalogue = StoreCatalogue::new(&index, &subject).unwrap();
+    for query in [
+        "why does my cluster keep electing new leaders when nothing has crashed",
+        "what happens to the leader if there is no partition",
+        "the leader has not crashed, so why is there an election",
+        "can the leader change without a crash or a network partition",
+        "no node was restarted, and a follower is behind",
+        "how long should the election timeout be if nothing crashes",
+        "没有分区，leader 会怎样",
+        "leader 没有宕机，为什么会重新选举",
+        "没有任何节点断电，数据会丢吗",
+    ] {
+        let questions = outcome(&catalogue, query).unwrap_or_default();
+        let rows = Vec::from_iter(questions.iter().flat_map(|question| &question.rows).map(Row::id));
+        assert!(rows.is_empty(), "{query}: {rows:?}");
+    }
+    for (query, row) in [
+        ("nothing has crashed, but the leader is partitioned", "minority-leader-writes/leader"),
+        ("no node is down, but the leader is partitioned", "minority-leader-writes/leader"),
+        ("没有分区，只是 leader 宕机了", "unavailability-during-election/leader"),
+        ("what if the leader crashes and no follower is down", "unavailability-during-election/leader"),
+        ("a follower has no space left on its disk", "disk-full-leader/follower"),
+    ] {
+        assert_eq!(reached(&index, query, None).2, [row], "{query}");
     }
 }
