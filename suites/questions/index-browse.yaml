@@ -113,9 +113,9 @@ troubles:
     title: { en: "Your own store misbehaves, and you do not know why", zh: "自己的存储表现异常，但不知道原因" }
     wishes:
       - name: leaders
-        questions: [endless-elections, unstable-leader, no-failover, two-leaders-seen, outdated-node-elected]
+        questions: [endless-elections, unstable-leader, no-failover, two-leaders-seen, old-leader-stays, outdated-node-elected]
       - name: answers
-        questions: [acknowledged-write-gone, data-gone-after-restart, reads-return-old-values, write-applied-twice,
+        questions: [acknowledged-write-gone, data-gone-after-restart, reads-return-old-values, write-applied-twice, wrong-reply,
           replicas-diverge, committed-entry-overwritten, minority-acknowledges-writes, snapshots-break-state]
       - name: progress
         questions: [commit-index-stuck, follower-never-catches-up, stalls-despite-majority, requests-hang, node-deadlocks,

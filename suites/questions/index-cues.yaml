@@ -46,6 +46,7 @@ words:
   large: large, huge, big, giant, megabyte, mb, mib, 很大, 超大, 大的, 大 value, 大 key, 大值, 巨大, blob, 几兆, 大对象
   latency: latency, wan, regions, cross region, far apart, continents, round trip, rtt, slow network, network is slow, 延迟, 跨机房, 跨地域, 跨区, 异地, 网络很慢, 网络慢, ping, 时延, 城市, 跨城, 跨国
   leader: leader, primary, master, 主, primaries, 领导者, !non leader, !new leader, !主动, !主机, !主从, !主备, !主要, !选主, !宿主, !新主, !一主
+  lease: lease, 租约
   link: link between, connection between, 之间的链路, 之间的连接, one link, 条链路, 之间不通, 之间断
   lock: lock, fencing, 锁
   log: log, wal, journal, records, entries, 日志
@@ -182,6 +183,7 @@ cues:
   - [cpu-starvation, cpu]
   - [ttl-lease-clock, ttl, no read, no lock]
   - [lease-read-clock, clock, read]
+  - [lease-read-clock, lease, pause, no lock]
   - [lease-read-clock, clock, rate, leader]
   - [clock-jump-forward-back, clock]
   - [cloned-node-same-id, clone]
