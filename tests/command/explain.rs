@@ -56,6 +56,20 @@ linearizable: read x -> 1 saw an old value: write x = 3 had replaced 1 before th
 }
 
 #[test]
+fn two_times_that_differ_are_not_printed_as_equal() {
+    let place = Place::new();
+    let close = STALE.replace(":time 5000000", ":time 4000020");
+    check(&place, "history.edn", &close, &["--explain"])
+        .exits(VIOLATED)
+        .prints("b ended at 4.00000 ms, before c began at 4.00002 ms")
+        .prints("4.00002 .. 6.00000 ms");
+    let equal = STALE.replace(":time 5000000", ":time 4000000");
+    check(&place, "history.edn", &equal, &["--explain"])
+        .exits(VIOLATED)
+        .prints("b ended and c began at 4.000 ms, and the history has them in that order");
+}
+
+#[test]
 fn the_other_answers_are_explained_too() {
     let place = Place::new();
     let fine = STALE.replace(":read, :value 1", ":read, :value 3");

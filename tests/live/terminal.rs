@@ -41,7 +41,7 @@ fn a_pass_is_a_few_lines_and_claims_nothing_for_a_check_of_nothing() {
     let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
     for remark in all.lines().filter(|line| line.contains("; ") || line.starts_with("  note")) {
         // A high share of wrong answers that would have been noticed is no reservation.
-        let remark = remark.split("; a read of another recent value would have been noticed").next().unwrap();
+        let remark = remark.split("; the check would have caught").next().unwrap();
         assert!(words(&text).contains(&words(remark)), "{remark}\n{text}");
     }
 }

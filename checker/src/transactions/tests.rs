@@ -150,8 +150,8 @@ fn a_cycle_is_explained_dependency_by_dependency() {
     insta::assert_snapshot!(message, @r"
     strict-serializable: VIOLATED
       G2: T1 read x before T2 appended 1 to it. T2 read y before T1 appended 1 to it. So neither can be the first
-      0.000 .. 0.000 ms  T1 process 0  read x -> [], append y 1
-      0.000 .. 0.000 ms  T2 process 1  read y -> [], append x 1
+      0.000001 .. 0.000003 ms  T1 process 0  read x -> [], append y 1
+      0.000002 .. 0.000004 ms  T2 process 1  read y -> [], append x 1
     ");
 }
 

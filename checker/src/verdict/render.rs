@@ -7,6 +7,11 @@ use std::fmt::{self, Write as _};
 
 use super::{Cause, Evidence, ProcessNamer, Verdict, process_name};
 
+/// The decimals of a time, unless more are needed to tell two times apart.
+const DECIMALS: usize = 3;
+/// With this many, a time in seconds has all its nanoseconds.
+const DECIMALS_MAX: usize = 9;
+
 /// Renders the verdict of the property of this name. Ends with a newline.
 pub fn render(property: &str, verdict: &Verdict) -> String {
     render_since(property, verdict, 0)
@@ -14,24 +19,19 @@ pub fn render(property: &str, verdict: &Verdict) -> String {
 
 /// Renders a verdict with the times of a clock that showed `zero` nanoseconds at the time 0.
 pub fn render_since(property: &str, verdict: &Verdict, zero: i64) -> String {
-    render_with(
-        property,
-        verdict,
-        &|time| milliseconds((time as i64).wrapping_add(zero)),
-        "ms",
-        &process_name,
-    )
+    let at = |time: u64, decimals| milliseconds_with((time as i64).wrapping_add(zero), decimals);
+    render_with(property, verdict, &at, "ms", &process_name)
 }
 
 /// Like [`render`], with times in seconds, and with the clients of the evidence named by `namer`.
 pub fn render_in_seconds(property: &str, verdict: &Verdict, namer: ProcessNamer<'_>) -> String {
-    render_with(property, verdict, &seconds, "s", namer)
+    render_with(property, verdict, &seconds_with, "s", namer)
 }
 
 fn render_with(
     property: &str,
     verdict: &Verdict,
-    at: &dyn Fn(u64) -> String,
+    at: &dyn Fn(u64, usize) -> String,
     unit: &str,
     namer: ProcessNamer<'_>,
 ) -> String {
@@ -40,11 +40,10 @@ fn render_with(
     let _ = match verdict {
         Verdict::Holds(coverage) => {
             let power = match coverage.power.and_then(|power| power.percent()) {
-                Some(0) => "; a read of another recent value might not have been noticed".to_owned(),
+                Some(0) => "; the check might have missed a stale read".to_owned(),
+                Some(100) => "; the check would have caught every simulated stale read".to_owned(),
                 Some(percent) => {
-                    format!(
-                        "; a read of another recent value would have been noticed in at least {percent} % of the cases"
-                    )
+                    format!("; the check would have caught at least {percent} % of simulated stale reads")
                 }
                 None => String::new(),
             };
@@ -76,10 +75,12 @@ impl fmt::Display for Cause {
 fn put_evidence(
     text: &mut String,
     evidence: &[Evidence],
-    at: &dyn Fn(u64) -> String,
+    at: &dyn Fn(u64, usize) -> String,
     unit: &str,
     namer: ProcessNamer<'_>,
 ) {
+    let decimals = distinct_decimals(evidence.iter().map(|e| (e.start, e.end)), at);
+    let at = |time| at(time, decimals);
     let times: Vec<(String, String)> = evidence.iter().map(|e| (at(e.start), until(e, at))).collect();
     let actors: Vec<String> = evidence.iter().map(|e| e.actor.text(namer)).collect();
     let widths = (
@@ -109,14 +110,41 @@ fn until(evidence: &Evidence, at: impl Fn(u64) -> String) -> String {
 
 /// A time in milliseconds with three decimals, without its unit.
 pub fn milliseconds(nanoseconds: i64) -> String {
+    milliseconds_with(nanoseconds, DECIMALS)
+}
+
+/// Like [`milliseconds`], with up to six decimals.
+pub fn milliseconds_with(nanoseconds: i64, decimals: usize) -> String {
     let sign = if nanoseconds < 0 { "-" } else { "" };
     let size = nanoseconds.unsigned_abs();
-    format!("{sign}{}.{:03}", size / 1_000_000, size / 1_000 % 1_000)
+    let fraction = format!("{:06}", size % 1_000_000);
+    format!("{sign}{}.{fraction:.decimals$}", size / 1_000_000)
 }
 
 /// A time in seconds with three decimals, without its unit.
 pub fn seconds(nanoseconds: u64) -> String {
-    format!("{:.3}", nanoseconds as f64 / 1e9)
+    seconds_with(nanoseconds, DECIMALS)
+}
+
+/// Like [`seconds`], with this many decimals.
+pub fn seconds_with(nanoseconds: u64, decimals: usize) -> String {
+    format!("{:.decimals$}", nanoseconds as f64 / 1e9)
+}
+
+/// The fewest decimals, from three on, with which `text` prints no two different starts or ends of these periods as equal.
+/// A proof rests on the order of its times, so it would look wrong otherwise.
+pub fn distinct_decimals(
+    periods: impl IntoIterator<Item = (u64, Option<u64>)>,
+    text: impl Fn(u64, usize) -> String,
+) -> usize {
+    let mut times =
+        Vec::from_iter(periods.into_iter().flat_map(|(start, end)| [start, end.unwrap_or(start)]));
+    times.sort_unstable();
+    times.dedup();
+    let are_distinct = |decimals: &usize| {
+        times.array_windows().all(|&[one, next]| text(one, *decimals) != text(next, *decimals))
+    };
+    (DECIMALS..DECIMALS_MAX).find(are_distinct).unwrap_or(DECIMALS_MAX)
 }
 
 #[cfg(test)]
@@ -153,13 +181,25 @@ mod tests {
     }
 
     #[test]
+    fn times_get_the_decimals_that_tell_them_apart() {
+        let decimals = |end, start| distinct_decimals([(0, Some(end)), (start, None)], seconds_with);
+        assert_eq!(decimals(17_565_000_000, 17_566_000_000), 3);
+        assert_eq!(decimals(17_565_000_000, 17_565_000_000), 3);
+        assert_eq!(decimals(17_565_100_000, 17_565_400_000), 4);
+        assert_eq!(decimals(17_565_000_001, 17_565_000_002), 9);
+    }
+
+    #[test]
     fn the_power_of_a_history_is_shown_in_percent() {
         let power = Some(Power { tried: 7, refuted: 2 });
         let holds = Verdict::Holds(Coverage { power, ..Coverage::new(3, "operations") });
-        insta::assert_snapshot!(render("linearizable", &holds), @"linearizable: no violation found in 3 operations; a read of another recent value would have been noticed in at least 28 % of the cases");
+        insta::assert_snapshot!(render("linearizable", &holds), @"linearizable: no violation found in 3 operations; the check would have caught at least 28 % of simulated stale reads");
+        let power = Some(Power { tried: 7, refuted: 7 });
+        let strong = Verdict::Holds(Coverage { power, ..Coverage::new(3, "operations") });
+        assert!(render("linearizable", &strong).ends_with("would have caught every simulated stale read\n"));
         let power = Some(Power { tried: 7, refuted: 0 });
         let weak = Verdict::Holds(Coverage { power, ..Coverage::new(3, "operations") });
-        assert!(render("linearizable", &weak).contains("value might not have been noticed"));
+        assert!(render("linearizable", &weak).contains("might have missed a stale read"));
     }
 
     #[test]

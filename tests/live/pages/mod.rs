@@ -97,7 +97,7 @@ fn goes_to_the_moments(browser: &mut Browser) {
         assert!(letters.len() == 1 && letters[0].starts_with('b'), "{red}: {letters:?}");
     }
     assert!(browser.texts("tr.wrong .faults")[0].contains("active: partition"));
-    assert_eq!(browser.texts("h1"), ["n3 missed an acknowledged write to k"]);
+    assert_eq!(browser.texts("h1"), ["A client did not see an acknowledged write to k"]);
     assert_eq!(browser.ask(r"/\d ms\b/.test(document.querySelector('.found').textContent)"), false);
     assert!(browser.texts(".story .bandname")[0].starts_with("partition"));
     assert!(!browser.texts(".story .traffic path").is_empty());
@@ -105,12 +105,15 @@ fn goes_to_the_moments(browser: &mut Browser) {
     browser.click("table.core tbody tr");
     let moment = browser.texts(".moment").concat();
     assert!(moment.contains("(a) · n1: leader, term 1"), "{moment}");
-    assert!(browser.texts(".log .here").concat().ends_with("n1a: write k = 1"));
+    assert!(browser.texts(".log .here").concat().ends_with("n1a sent: write k = 1"));
+    let calls =
+        ["a sent: write k = 1", "a acknowledged: write k = 1", "b sent: read k", "b answered: read k -> nil"];
+    assert_eq!(browser.texts(".log .proof .text"), calls);
     let cursor = "Number(document.querySelector('.cursor').getAttribute('x1'))";
     let before = browser.ask(cursor);
 
     browser.click(".story .call.wrong rect");
-    assert!(browser.texts(".log .here").concat().ends_with("n3b: read k -> nil"));
+    assert!(browser.texts(".log .here").concat().ends_with("n3b sent: read k"));
     assert!(browser.ask(cursor).as_f64() > before.as_f64());
     let is_in_view = "((row, log) => row.top >= log.top && row.top < log.bottom)(...['.log .here', '.log'].map((name) => \
                       document.querySelector(name).getBoundingClientRect()))";

@@ -92,7 +92,7 @@ fn a_proof_has_the_last_good_answer_and_the_first_wrong_one() {
         "客户端 3 向 x 写入 7，n2 在 3.200 秒时确认。4.200 秒时，n1 返回了旧值 5"
     );
     assert_eq!(proof.kind, ViolationKind::MissedUpdate { good: 4, wrong: 6, seen_again: Some(8) });
-    assert_eq!(proof.title, "n1 answered with an old value of x");
+    assert_eq!(proof.title, "A client got a stale value of x");
 }
 
 #[test]

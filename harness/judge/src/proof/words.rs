@@ -52,7 +52,12 @@ impl MissedUpdate<'_> {
     /// Two sentences, without the last full stop.
     pub(super) fn text(&self, language: Language) -> String {
         let good = sentence(&self.good, language);
-        let at = answered_at(&self.wrong);
+        let at = match answered_at(&self.wrong) {
+            at if at == answered_at(&self.good) => {
+                localized!(language, "不到 1 毫秒后", "Less than 1 ms later")
+            }
+            at => localized!(language, "{at} 秒时", "At {at} s"),
+        };
         let node = node(&self.wrong, language);
         let answer = self.wrong_answer(language);
         let age_ns = self.wrong.invoked.time.saturating_sub(self.good.completed.map_or(0, |end| end.time));
@@ -71,8 +76,8 @@ impl MissedUpdate<'_> {
         };
         localized!(
             language,
-            "{good}。{at} 秒时，{node} {to_reader}{answer}",
-            "{opening}{good}. At {at} s, {node} {answer}{to_reader}"
+            "{good}。{at}，{node} {to_reader}{answer}",
+            "{opening}{good}. {at}, {node} {answer}{to_reader}"
         )
     }
 
@@ -103,11 +108,10 @@ impl MissedUpdate<'_> {
     /// What happened, in a few English words.
     pub(super) fn title(&self) -> String {
         let key = self.wrong.op.key();
-        let node = node(&self.wrong, Language::En);
         match (self.check, self.key) {
             (ValueCheck::LostCommits, _) => format!("An acknowledged write to {key} was lost"),
-            (_, KeyKind::Register(Some(_))) => format!("{node} answered with an old value of {key}"),
-            _ => format!("{node} missed an acknowledged write to {key}"),
+            (_, KeyKind::Register(Some(_))) => format!("A client got a stale value of {key}"),
+            _ => format!("A client did not see an acknowledged write to {key}"),
         }
     }
 }
@@ -122,7 +126,7 @@ impl DamagedValue<'_> {
 
     /// What happened, in a few English words.
     pub(super) fn title(&self) -> String {
-        format!("{} returned a damaged value of {}", node(&self.read, Language::En), self.read.op.key())
+        format!("A client got a damaged value of {}", self.read.op.key())
     }
 }
 

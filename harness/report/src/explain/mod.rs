@@ -15,7 +15,8 @@ use checker::linearizability::FailedCas;
 use checker::properties;
 use checker::properties::names::LINEARIZABLE;
 use checker::verdict::{
-    Cause, Counterexample, Coverage, Dependency, ProcessNamer, Verdict, ViolationKind, milliseconds, seconds,
+    Cause, Counterexample, Coverage, Dependency, ProcessNamer, Verdict, ViolationKind, distinct_decimals,
+    milliseconds_with, seconds_with,
 };
 pub use entries::{LineMapping, ProofEntry};
 pub use sketch::{OperationBar, Sketch};
@@ -241,19 +242,31 @@ impl TimeUnit {
         }
     }
 
+    /// The decimals that tell the times of these entries apart.
+    pub(crate) fn decimals(self, entries: &[ProofEntry], clock: Clock) -> usize {
+        let periods = entries.iter().map(|entry| (entry.start, entry.end));
+        distinct_decimals(periods, |at, decimals| self.number(at, clock, decimals))
+    }
+
     /// A time of this clock, without the symbol.
-    fn number(self, at: u64, clock: Clock) -> String {
+    fn number(self, at: u64, clock: Clock, decimals: usize) -> String {
         match self {
-            TimeUnit::Milliseconds => milliseconds(clock.told(at)),
-            TimeUnit::Seconds => seconds(at),
+            TimeUnit::Milliseconds => milliseconds_with(clock.told(at), decimals),
+            TimeUnit::Seconds => seconds_with(at, decimals),
         }
     }
 }
 
 /// A time with its unit, or a line of the file.
 pub(crate) fn time(at: u64, clock: Clock, unit: TimeUnit) -> String {
+    time_with(at, clock, unit, 3)
+}
+
+fn time_with(at: u64, clock: Clock, unit: TimeUnit, decimals: usize) -> String {
     match clock {
         Clock::Lines => format!("line {at}"),
-        Clock::Nanoseconds | Clock::Since(_) => format!("{} {}", unit.number(at, clock), unit.symbol()),
+        Clock::Nanoseconds | Clock::Since(_) => {
+            format!("{} {}", unit.number(at, clock, decimals), unit.symbol())
+        }
     }
 }

@@ -7,7 +7,7 @@ use checker::history::{Event, EventBody, History, Op, Operation, Outcome, Reply,
 use checker::linearizability;
 use checker::verdict::{Budget, Verdict, counted};
 
-use super::{ExplainContext, ProofEntry, Section, time};
+use super::{ExplainContext, ProofEntry, Section, time_with};
 
 /// The longest list of sentences under one heading.
 const LINES: usize = 12;
@@ -93,6 +93,8 @@ fn shorten(lines: &mut Vec<String>) {
 fn precedences(core: &[Operation<'_>], entries: &[ProofEntry], context: &ExplainContext<'_>) -> Vec<String> {
     let before =
         |a: usize, b: usize| core[a].acknowledged().is_some_and(|end| end.index < core[b].invoked.index);
+    let decimals = context.unit.decimals(entries, context.clock);
+    let time = |at| time_with(at, context.clock, context.unit, decimals);
     let mut lines = Vec::new();
     for a in 0..core.len() {
         for b in 0..core.len() {
@@ -108,13 +110,17 @@ fn precedences(core: &[Operation<'_>], entries: &[ProofEntry], context: &Explain
                 }
                 (_, Some(end)) if end > entries[b].start => format!(
                     "{name} stands before {other} in the file, so {name} comes first; the times say otherwise, {} and {}",
-                    time(end, context.clock, context.unit),
-                    time(entries[b].start, context.clock, context.unit)
+                    time(end),
+                    time(entries[b].start)
+                ),
+                (_, Some(end)) if end == entries[b].start => format!(
+                    "{name} ended and {other} began at {}, and the history has them in that order: so {name} comes first",
+                    time(end)
                 ),
                 (_, Some(end)) => format!(
                     "{name} ended at {}, before {other} began at {}: so {name} comes first",
-                    time(end, context.clock, context.unit),
-                    time(entries[b].start, context.clock, context.unit)
+                    time(end),
+                    time(entries[b].start)
                 ),
             });
         }

@@ -76,9 +76,10 @@ pub(crate) fn when(entry: &ProofEntry, explanation: &Explanation) -> String {
     if entry.is_initial_value() {
         return String::new();
     }
+    let decimals = unit.decimals(&explanation.entries, clock);
     let short = |at: u64| match clock {
         Clock::Lines => at.to_string(),
-        Clock::Nanoseconds | Clock::Since(_) => unit.number(at, clock),
+        Clock::Nanoseconds | Clock::Since(_) => unit.number(at, clock, decimals),
     };
     let span = match entry.end {
         Some(end) if end == entry.start => short(end),

@@ -16,17 +16,22 @@
   const lines = story.lines.map(([at, node, kind, weight, text, whole]) => ({
     at, node, weight, whole, isLine: true, text: MARKS[kind] ? `${MARKS[kind]}: ${text}`.replace(/: $/, "") : text,
   }));
+  // A call has a row where it was sent and a row where it ended, so you see what the nodes did in between.
+  function rowsOfCall(call) {
+    const what = unquoted(call.what.split("\n")[0]);
+    const row = (at, text) => ({ at, call, weight: call.wrong ? "proof wrong" : "proof", node: call.nodes.join(" "), text });
+    if (!call.ending) return [row(call.from, `${call.letter}: ${what}`)];
+    return [{ ...row(call.from, `${call.letter} sent: ${what.split(" -> ")[0]}`), weight: "proof sent" }, row(call.to, `${call.letter} ${call.ending}: ${what}`)];
+  }
   // The log also has the faults and the proof, each at its time.
   const rows = [
     ...faults.map((fault) => ({ at: fault.from, weight: "fault", text: fault.label })),
     ...faults.filter((fault) => fault.to > fault.from).map((fault) => ({ at: fault.to, weight: "fault", text: "end of " + fault.label })),
     ...lines,
-    ...calls.map((call) => ({
-      at: call.from, call, weight: call.wrong ? "proof wrong" : "proof", node: call.nodes.join(" "), text: `${call.letter}: ${unquoted(call.what.split("\n")[0])}`,
-    })),
+    ...calls.flatMap(rowsOfCall),
   ].sort((a, b) => a.at - b.at);
   const end = Math.max(1e6, story.end, rows.at(-1)?.at ?? 0);
-  const seconds = (ns) => (ns / 1e9).toFixed(3);
+  const seconds = (ns) => (ns / 1e9).toFixed(story.decimals);
   let from = 0, to = end, moment = null, chosen = null, listed = rows, wanted = "";
   const hiddenNodes = new Set();
 
@@ -256,7 +261,7 @@
     schedule();
   }
   function listAround() {
-    let here = listed.findIndex((row) => (chosen ? row.call === chosen : row.at >= (moment ?? 0)));
+    let here = listed.findIndex((row) => (!chosen || row.call === chosen) && row.at >= (moment ?? 0));
     if (here < 0) here = listed.length - 1;
     list(here, moment !== null);
   }
@@ -321,10 +326,10 @@
     node.addEventListener("keydown", (event) => { if (event.key === "Enter") go(); });
   });
 
-  const wrong = calls.find((call) => call.wrong);
-  if (wrong) {
+  const opening = calls[story.lost] ?? calls.find((call) => call.wrong);
+  if (opening) {
     showProof();
-    setMoment(wrong.from, wrong);
+    setMoment(opening.ending ? opening.to : opening.from, opening);
   }
   filter();
   draw();

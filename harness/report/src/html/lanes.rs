@@ -5,6 +5,9 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
+use checker::history::formats::Clock;
+use checker::history::{Recording, Reply};
+use checker::properties::Harm;
 use checker::verdict::counted;
 use nemesis::target::Effect;
 use rundir::{FaultOutcome, FaultSpan, Nanos, TrafficSample};
@@ -12,7 +15,7 @@ use serde::Serialize;
 
 use super::escape::{clip, cost};
 use super::page::{Band, Mark};
-use crate::explain::ProofEntry;
+use crate::explain::{ProofEntry, TimeUnit};
 use crate::timeline::{Line, LineClass, NodeState, NodeTimeline, RoleSpan, RunTimeline, faults};
 
 /// Changes of role of all nodes together, and faults.
@@ -30,12 +33,17 @@ const LONG: usize = 240;
 const LINKS: usize = 20;
 /// Intervals of all strips together.
 const INTERVALS: usize = 20_000;
+const ACKNOWLEDGED: &str = "acknowledged";
 
 #[derive(Debug, Serialize)]
 pub struct Lanes {
     nodes: Vec<Lane>,
     /// The entries of the first counterexample.
     calls: Vec<Call>,
+    /// The position among `calls` of the write that was lost. The page opens at its acknowledgement.
+    lost: Option<usize>,
+    /// The decimals that tell the times of `calls` apart.
+    decimals: usize,
     traffic: Traffic,
     lines: Vec<LogLine>,
     end: Nanos,
@@ -59,6 +67,8 @@ struct Call {
     what: String,
     who: String,
     wrong: bool,
+    /// How the call ended, such as "acknowledged". `None` if it has no end, or is an event or an outage.
+    ending: Option<&'static str>,
 }
 
 #[derive(Debug, Default, Serialize)]
@@ -116,6 +126,7 @@ impl Anchors {
 /// The lanes, and the faults that all figures of the page show.
 pub(super) fn of(
     timeline: &RunTimeline,
+    history: &Recording,
     samples: &[TrafficSample],
     proof: &[ProofEntry],
 ) -> (Lanes, Vec<Band>) {
@@ -153,9 +164,12 @@ pub(super) fn of(
         }),
         samples.is_empty().then(|| "This run has no record of the traffic between the nodes.".to_owned()),
     ];
+    let calls = Vec::from_iter(proof.iter().map(|entry| call(entry, history)));
     let lanes = Lanes {
         nodes,
-        calls: proof.iter().map(call).collect(),
+        lost: lost_write(timeline, &calls),
+        decimals: TimeUnit::Seconds.decimals(proof, Clock::Nanoseconds),
+        calls,
         traffic: traffic(samples),
         lines,
         end: timeline.end,
@@ -223,8 +237,23 @@ fn band(fault: &FaultSpan) -> Band {
     }
 }
 
-fn call(entry: &ProofEntry) -> Call {
+/// The last acknowledged call of a proof, if that is the proof of a loss.
+fn lost_write(timeline: &RunTimeline, calls: &[Call]) -> Option<usize> {
+    timeline.violation.as_ref().filter(|violation| violation.harm == Harm::LostWrite)?;
+    calls.iter().rposition(|call| !call.wrong && call.ending == Some(ACKNOWLEDGED))
+}
+
+fn call(entry: &ProofEntry, history: &Recording) -> Call {
+    let ending = match entry.operation.map(|at| history.operation(at)) {
+        Some(operation) if operation.failed() => Some("failed"),
+        Some(operation) => {
+            operation.reply().map(|reply| if *reply == Reply::Done { ACKNOWLEDGED } else { "answered" })
+        }
+        // A transaction is a call, but no operation of the history.
+        None => entry.call.map(|_| "answered"),
+    };
     Call {
+        ending: entry.end.and(ending),
         from: entry.start,
         to: entry.end,
         letter: entry.letter.clone(),

@@ -50,7 +50,7 @@ struct RunData<'r> {
 pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
     let Judgement { judged, recorded, plan, room } = judgement;
     let environment = dir.read_json("env.json").unwrap_or_default();
-    let timeline = RunTimeline::read(dir, judgement);
+    let timeline = RunTimeline::of_worst(dir, judgement);
     let mut page = of(&RunData {
         timeline: &timeline,
         judged,
@@ -69,7 +69,7 @@ pub fn page(dir: &RunDir, judgement: &Judgement) -> Page {
         page.tone = tone;
     }
     let proof = page.findings.first().map_or(&[][..], |first| &first.explanation.entries);
-    let (lanes, bands) = lanes::of(&timeline, &dir.traffic(), proof);
+    let (lanes, bands) = lanes::of(&timeline, &recorded.history, &dir.traffic(), proof);
     page.lanes = Some(lanes);
     page.picture.bands = bands;
     page.picture.bands.extend(steps::bands(&judged.steps, &recorded.faults.spans));
@@ -256,7 +256,7 @@ fn facts(run: &RunData<'_>) -> Vec<(&'static str, String)> {
         }
     }
     if let Some(at) = judged.first_violation {
-        facts.push(("first violation", format!("complete after {:.3} s", at as f64 / 1e9)));
+        facts.push(("first violation", format!("at {:.3} s", at as f64 / 1e9)));
     }
     facts
 }

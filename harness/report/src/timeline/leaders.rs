@@ -151,6 +151,7 @@ mod tests {
     /// A proof from the first to the 20th second, in which n1 has these leaderships.
     fn rows(spans: Vec<RoleSpan>) -> Vec<String> {
         let violation = Violation {
+            harm: checker::properties::Harm::WrongValue,
             check: "linearizable".to_owned(),
             summary: String::new(),
             title: String::new(),

@@ -26,6 +26,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use checker::history::{Operation, Outcome, Recording};
+use checker::properties::Harm;
 use checker::properties::names::COMMIT_ADVANCES;
 use checker::verdict::{Counterexample, Evidence, Verdict, ViolationKind, seconds};
 use events::reported::Reported;
@@ -81,6 +82,7 @@ pub struct Violation {
     pub summary: String,
     /// What happened, in a few words.
     pub title: String,
+    pub(crate) harm: Harm,
     pub proof: Vec<Evidence>,
     /// The other checks that were violated.
     pub also: Vec<String>,
@@ -124,12 +126,23 @@ impl Focus {
 }
 
 impl RunTimeline {
-    /// The timeline of the first violation that the suite does not expect, or else of any.
+    /// The timeline of the first violation that the suite does not expect, or else of any. If the run has also lost a write, the
+    /// title says so. The proof of that loss may end long after its cause, at the final reads.
     pub fn read(dir: &RunDir, judgement: &Judgement) -> Self {
-        let violated = judgement.judged.checks.iter().filter(|check| check.is_violated());
-        // An outage is often the effect of another violation.
-        let first = violated.min_by_key(|check| (!check.is_unexpected(), check.name == judge::RECOVERS));
-        Self::from_check(dir, judgement, first)
+        let (first, loss) = first_and_loss(judgement);
+        let mut timeline = Self::from_check(dir, judgement, first);
+        if let (Some(violation), Some(loss)) = (&mut timeline.violation, loss)
+            && violation.check != loss.name
+        {
+            violation.title = title::LOST_WRITE.to_owned();
+        }
+        timeline
+    }
+
+    /// The timeline of a lost write, or else of the first violation.
+    pub(crate) fn of_worst(dir: &RunDir, judgement: &Judgement) -> Self {
+        let (first, loss) = first_and_loss(judgement);
+        Self::from_check(dir, judgement, loss.or(first))
     }
 
     pub fn from_check(dir: &RunDir, judgement: &Judgement, check: Option<&Check>) -> Self {
@@ -243,6 +256,7 @@ impl Violation {
             check: check.name.clone(),
             summary: counterexample.summary.clone(),
             title: title::of_violation(check, counterexample, judgement),
+            harm: check.harm(),
             also: others.map(|other| other.name.clone()).collect(),
             proof,
             exits,
@@ -279,6 +293,16 @@ impl Violation {
         self.anchors.extend(kills);
         self.anchors.sort_unstable();
     }
+}
+
+/// The first violated check, and the first that proves a lost write. What the suite does not expect goes before what it does.
+fn first_and_loss(judgement: &Judgement) -> (Option<&Check>, Option<&Check>) {
+    let violated = || judgement.judged.checks.iter().filter(|check| check.is_violated());
+    // An outage is often the effect of another violation.
+    let first = violated().min_by_key(|check| (!check.is_unexpected(), check.name == judge::RECOVERS));
+    let is_as_important =
+        |check: &Check| first.is_some_and(|first| first.is_unexpected() == check.is_unexpected());
+    (first, violated().find(|check| check.harm() == Harm::LostWrite && is_as_important(check)))
 }
 
 /// When the recording of the nodes' status ended. The probes after that can extend a proof by a minute.

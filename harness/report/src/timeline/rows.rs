@@ -5,7 +5,7 @@
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
-use checker::verdict::{Caller, Evidence};
+use checker::verdict::{Caller, Evidence, distinct_decimals, seconds_with};
 use judge::proof::client_name;
 use rundir::timed_log::ExitCause;
 use rundir::{FaultSpan, Nanos};
@@ -193,9 +193,16 @@ impl RunTimeline {
             || evidence.actor.to_string(),
             |caller| Caller { node: None, ..caller.clone() }.text(&client_name),
         );
+        let periods = violation.proof.iter().map(|evidence| (evidence.start, evidence.end));
+        let decimals = distinct_decimals(periods, seconds_with);
+        let sent = seconds_with(evidence.start, decimals);
         let timing = match evidence.end {
             None => ", no answer".to_owned(),
-            Some(end) if evidence.start < end => format!(", sent at {}", seconds(evidence.start)),
+            // The column of the times has no room for more decimals.
+            Some(end) if evidence.start < end && sent != seconds(evidence.start) => {
+                format!(", {sent} to {}", seconds_with(end, decimals))
+            }
+            Some(end) if evidence.start < end => format!(", sent at {sent}"),
             Some(_) => String::new(),
         };
         Row { nodes: Vec::from_iter(node), ..row(format!("{} ({who}{timing})", evidence.what)) }

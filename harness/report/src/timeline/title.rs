@@ -1,9 +1,15 @@
 //! What happened in a run, in one short sentence.
+//!
+//! Invariant: a title names the harm. It names a node only if that node is at fault, and not if it has merely answered a call.
 
-use checker::verdict::Counterexample;
+use checker::properties::Harm;
+use checker::verdict::{Counterexample, ViolationKind};
 use judge::{Check, Judgement};
 
 use super::message;
+
+/// The title of a loss, if the proof below it does not single out one write.
+pub(super) const LOST_WRITE: &str = "An acknowledged write was lost";
 
 pub(super) fn of_violation(check: &Check, found: &Counterexample, judgement: &Judgement) -> String {
     let recorded = &judgement.recorded;
@@ -17,6 +23,9 @@ pub(super) fn of_violation(check: &Check, found: &Counterexample, judgement: &Ju
             }
             None => format!("{} {}", exit.node, exit.summary()),
         };
+    }
+    if check.harm() == Harm::LostWrite && found.kind == ViolationKind::Other {
+        return LOST_WRITE.to_owned();
     }
     capitalised(&found.title)
 }
