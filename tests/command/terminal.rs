@@ -1,5 +1,8 @@
 //! What people see: the help, and a terminal of 80 columns that is never silent.
 
+use std::io::{BufRead, BufReader, Write};
+use std::process::Stdio;
+
 use crate::support::manual::{files_below, root};
 use crate::support::terminal::{Screen, assert_fits};
 use crate::support::{Done, Place, finish, raftcheck};
@@ -150,7 +153,27 @@ fn a_command_that_waits_says_so_and_takes_that_back() {
     let mut screen = Screen::new(raftcheck(&["check", "-"]));
     screen.wait_for("judging");
     let history = typed("generate history --operations 20").exits(0).stdout;
-    std::io::Write::write_all(&mut screen.child.stdin.take().unwrap(), history.as_bytes()).unwrap();
+    screen.child.stdin.take().unwrap().write_all(history.as_bytes()).unwrap();
     let (staying, _) = screen.exits(0);
     assert!(staying.contains("no violation found") && !staying.contains("judging"), "{staying}");
+}
+
+#[test]
+fn a_long_command_logs_its_progress_in_a_pipe_and_leaves_its_json_whole() {
+    let mut command = raftcheck(&["check", "-", "--format", "json"]);
+    let mut child =
+        command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
+    // The command waits for its input, so it lasts until it has logged a line.
+    let mut log = BufReader::new(child.stderr.take().unwrap());
+    let mut line = String::new();
+    log.read_line(&mut line).unwrap();
+    assert!(
+        line.starts_with("[0") && line.contains("] judging") && !line.contains(['\r', '\x1b']),
+        "{line:?}"
+    );
+    let history = typed("generate history --operations 20").exits(0).stdout;
+    child.stdin.take().unwrap().write_all(history.as_bytes()).unwrap();
+    let output = child.wait_with_output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    serde_json::from_slice::<serde_json::Value>(&output.stdout).unwrap();
 }

@@ -10,6 +10,7 @@ mod human;
 mod json;
 mod junit;
 pub mod kept;
+mod progress;
 mod style;
 pub mod terminal;
 pub mod timeline;
@@ -20,6 +21,7 @@ use judge::proof::client_name;
 use judge::{Check, Judged, RuleVerdict};
 pub use junit::{FindingCase, NotRun, write as write_junit, write_hunt as write_junit_of_hunt};
 use kept::KeptTally;
+pub use progress::with_progress;
 use rundir::RunEvent;
 use rundir::plan::Plan;
 pub use style::Style;
@@ -66,9 +68,9 @@ pub trait Reporter: Sync {
 /// The reporter for a format. `runs` is how many there will be.
 pub fn reporter(format: OutputFormat, runs: usize) -> Box<dyn Reporter> {
     match format {
-        OutputFormat::Human => Box::new(human::Human::new(runs)),
-        OutputFormat::Json => Box::new(json::Document),
-        OutputFormat::Jsonl => Box::new(json::Lines),
+        OutputFormat::Human => with_progress(human::Human::new(runs), runs),
+        OutputFormat::Json => with_progress(json::Document, runs),
+        OutputFormat::Jsonl => with_progress(json::Lines, runs),
     }
 }
 

@@ -1,8 +1,6 @@
 //! A hunt while it runs: a status line, a line for each finding as soon as it is known, and an overview page that keeps up.
-//!
-//! Invariant: a terminal and a log get the same lines. Only the status line differs: a log gets it once a minute.
 
-use std::io::{self, IsTerminal};
+use std::io;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -18,9 +16,6 @@ use util::shell;
 
 use crate::cli::{finding, overview};
 
-const LOG_INTERVAL: Duration = Duration::from_secs(60);
-/// A log shows early that a slow store is still starting.
-const FIRST_LOG_AFTER: Duration = Duration::from_secs(15);
 const PAGE_INTERVAL: Duration = Duration::from_secs(5);
 /// In a large folder, the page is written so seldom that it takes one part in this many of the time.
 const PAGE_COST_RATIO: u32 = 20;
@@ -29,7 +24,6 @@ pub(super) struct LiveView<'a> {
     out: &'a Path,
     end: Instant,
     status: Busy,
-    next_log: Instant,
     next_page: Instant,
     has_named_page: bool,
     news: News,
@@ -48,7 +42,6 @@ impl<'a> LiveView<'a> {
             out,
             end,
             status: terminal::busy(&localized!(language, "正在搜索", "hunting")),
-            next_log: now + FIRST_LOG_AFTER,
             next_page: now,
             has_named_page: false,
             news: News { style: Style::of(&io::stderr()), language, out_option, findings: Vec::new() },
@@ -76,10 +69,6 @@ impl<'a> LiveView<'a> {
             step => parts.extend(step),
         }
         self.status.show(&fitting(&parts, self.status.room()));
-        if now >= self.next_log && !io::stderr().is_terminal() {
-            self.next_log = now + LOG_INTERVAL;
-            note(&parts.join(", "));
-        }
     }
 
     fn write_page(&mut self) {

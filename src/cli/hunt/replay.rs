@@ -57,7 +57,7 @@ pub(in crate::cli) fn main(args: &Args) -> Result<Exit, Failure> {
     let pool = recorded::pool(&recorded, &args.common)?;
     let reporter: Box<dyn Reporter> = match args.common.format {
         Format::Human => report::reporter(OutputFormat::Human, args.runs.into()),
-        Format::Json => Box::new(Silent),
+        Format::Json => report::with_progress(Silent, args.runs.into()),
     };
     let replays = args.run_all(&recorded, &plan, &pool, reporter.as_ref())?;
     let runs: Vec<&Judged> = replays.iter().map(|replay| &replay.judged).collect();

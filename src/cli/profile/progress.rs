@@ -1,4 +1,4 @@
-//! Shows how far a profile has come: a line for each answer, and on a terminal a status line with the rows that are running.
+//! Shows how far a profile has come: a line for each answer, and a status line with the rows that are running.
 
 use std::time::Instant;
 

@@ -1,24 +1,23 @@
-//! Results for people: a status line while a run goes on, a few lines for a pass, and the evidence of a violation.
+//! Results for people: a few lines for a pass, and the evidence of a violation.
 //!
 //! Invariant: the short form of a run leaves out no reservation, and nothing that went otherwise than expected.
 
 mod checks;
-mod live;
 
 use std::fmt::Write as _;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use checker::verdict::{counted, seconds};
 use judge::{Check, Judged, RuleOutcome, RuleVerdict};
-use parking_lot::Mutex;
 use rundir::plan::Plan;
-use rundir::{CallCounts, Phase, RunEvent, StepRecord, StepStatus};
+use rundir::{CallCounts, RunEvent, StepRecord, StepStatus};
 use util::exit::Exit;
 use util::shell;
 
 use super::gate::{self, GateReport};
 use super::kept::KeptTally;
-use super::{NotRun, OutputFormat, Reporter, Style};
-use crate::terminal::{self, Busy};
+use super::{NotRun, OutputFormat, Reporter, Style, with_progress};
+use crate::terminal;
 
 /// How much is shown of what went as expected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,23 +31,15 @@ pub(super) struct Human {
     detail: Detail,
     /// How many runs there will be: one is shown in full, several get a line each.
     runs: usize,
-    progress: Mutex<Progress>,
-}
-
-struct Progress {
-    /// The status line of the run that sent the latest event.
-    line: Option<Busy>,
-    phase: Phase,
-    done: usize,
     /// Whether any run has sent an event. A run that was only judged again cannot be repeated.
-    heard: bool,
+    has_heard: AtomicBool,
 }
 
 impl OutputFormat {
     /// Like [`crate::reporter`], but people see every check, threshold and step.
     pub fn reporter_of_all_checks(self, runs: usize) -> Box<dyn Reporter> {
         match self {
-            OutputFormat::Human => Box::new(Human { detail: Detail::All, ..Human::new(runs) }),
+            OutputFormat::Human => with_progress(Human { detail: Detail::All, ..Human::new(runs) }, runs),
             OutputFormat::Json | OutputFormat::Jsonl => super::reporter(self, runs),
         }
     }
@@ -56,56 +47,23 @@ impl OutputFormat {
 
 impl Human {
     pub(super) fn new(runs: usize) -> Self {
-        let progress = Mutex::new(Progress { line: None, phase: Phase::Starting, done: 0, heard: false });
-        Self { style: Style::of(&std::io::stdout()), detail: Detail::Short, runs, progress }
-    }
-
-    fn progress(&self) -> parking_lot::MutexGuard<'_, Progress> {
-        self.progress.lock()
+        Self { style: Style::of(&std::io::stdout()), detail: Detail::Short, runs, has_heard: false.into() }
     }
 }
 
 impl Reporter for Human {
-    fn event(&self, plan: &Plan, event: &RunEvent) {
-        let mut progress = self.progress();
-        progress.heard = true;
-        let busy = |what: &str| Some(terminal::busy(&format!("{}  {what}", plan.suite.title())));
-        match event {
-            RunEvent::Phase { phase, .. } => {
-                progress.phase = *phase;
-                if matches!(phase, Phase::Starting | Phase::Stopping) {
-                    progress.line = busy(&format!("{} the nodes", phase.label()));
-                }
-            }
-            RunEvent::Progress { at, calls, leader, active } => {
-                let status = live::RunStatus {
-                    number: progress.done + 1,
-                    runs: self.runs,
-                    at_ns: *at,
-                    phase: progress.phase,
-                    calls: *calls,
-                    leader: leader.as_deref(),
-                    active,
-                };
-                let line = progress.line.get_or_insert_with(|| terminal::busy(""));
-                line.show(&live::line(plan, &status, line.room()));
-            }
-            RunEvent::Kept { hint } => {
-                progress.line = busy("the nodes keep running until Ctrl-C");
-                // It has commands to copy, so it is not wrapped.
-                util::stdout::print(&format!("{hint}\n"));
-            }
-            RunEvent::Finished { .. } => progress.line = busy("judging"),
-            _ => {}
+    fn event(&self, _: &Plan, event: &RunEvent) {
+        self.has_heard.store(true, Ordering::Relaxed);
+        if let RunEvent::Kept { hint } = event {
+            // It has commands to copy, so it is not wrapped.
+            util::stdout::print(&format!("{hint}\n"));
         }
     }
 
     fn judged(&self, judged: &Judged) {
-        let mut progress = self.progress();
-        progress.done += 1;
-        progress.line = None;
         let ran = !matches!(judged.exit, Exit::Harness | Exit::Usage | Exit::Unavailable | Exit::Interrupted);
-        let advice = if progress.heard && ran && !judged.steps.is_empty() { LUCK } else { "" };
+        let advice =
+            if self.has_heard.load(Ordering::Relaxed) && ran && !judged.steps.is_empty() { LUCK } else { "" };
         let rule = judged.rule.as_ref().map(|rule| rule_line(rule, self.style));
         let is_all_said =
             rule.is_some() && (judged.is_gap || is_plain_pass(judged)) && self.detail == Detail::Short;
@@ -122,14 +80,12 @@ impl Reporter for Human {
     }
 
     fn finished(&self, all: &[Judged]) {
-        self.progress().line = None;
         if self.runs > 1 {
             terminal::print(&format!("\n{}{}", totals(all, self.style), violation_times(all)));
         }
     }
 
     fn concluded(&self, all: &[Judged], not_run: &[NotRun], kept: &KeptTally, gate: &GateReport, exit: Exit) {
-        self.progress().line = None;
         if !kept.is_empty() {
             terminal::print(&format!("\n{}", kept.text("ran")));
         }
@@ -385,6 +341,10 @@ fn violation_times(all: &[Judged]) -> String {
     let (Some(median), Some(worst)) = (times.get(times.len() / 2), times.last()) else {
         return String::new();
     };
-    let runs = counted(times.len() as u64, "runs");
-    format!("a violation in {runs}, complete after {median:.1} s (median) and {worst:.1} s (worst)\n")
+    match times.len() {
+        1 => format!("1 run had a violation, {worst:.1} s after its start\n"),
+        runs => format!(
+            "{runs} runs had a violation, {median:.1} s after their start (median), at most {worst:.1} s\n"
+        ),
+    }
 }

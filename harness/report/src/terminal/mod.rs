@@ -1,6 +1,6 @@
 //! Text for people: wrapped to the terminal, and printed above a status line that says what a slow command is doing.
 //!
-//! Invariant: a pipe gets neither. There each fact stays on one line, so that `grep` finds it.
+//! Invariant: in a pipe, nothing is wrapped or redrawn. There each fact stays on one line, so that `grep` finds it.
 
 mod status;
 mod wrap;
@@ -8,6 +8,7 @@ mod wrap;
 use std::io;
 use std::os::fd::{AsFd, AsRawFd};
 
+pub(crate) use status::waiting;
 pub use status::{Busy, busy, quiet};
 pub use wrap::{columns, shorten, wrap};
 

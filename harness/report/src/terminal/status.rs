@@ -1,5 +1,7 @@
 //! The status line: the last line of the terminal says what goes on, and moves while nothing else does.
 //!
+//! A file, a pipe or a CI job cannot take a line back. It gets the same text as an ordinary line, at long intervals.
+//!
 //! Phases nest, and the line shows the latest one. A process has one terminal, so this is a global.
 //! Invariant: the line is gone before anything else is printed, and when the last phase ends. It never takes two rows.
 
@@ -18,9 +20,15 @@ const FRAME: Duration = Duration::from_millis(200);
 const SPINNER: [char; 4] = ['|', '/', '-', '\\'];
 /// The columns of the spinner, of the gap behind it, and the last one, in which some terminals begin a new row.
 const MARGIN: usize = 3;
+/// A log gets its first line early, so that a slow start does not look like a hang.
+const FIRST_LOG_AFTER: Duration = Duration::from_secs(10);
+const LOG_INTERVAL: Duration = Duration::from_secs(30);
+/// The columns of a line in a log.
+const LOG_ROOM: usize = 160;
 const ERASE: &str = "\r\x1b[2K";
 
-static IS_WANTED: LazyLock<bool> = LazyLock::new(|| {
+/// Whether standard error can redraw a line. Otherwise it is a log.
+static CAN_REDRAW: LazyLock<bool> = LazyLock::new(|| {
     let is_dumb = std::env::var_os("TERM").is_some_and(|term| term == "dumb");
     io::stderr().is_terminal() && !is_dumb && std::env::var_os("CI").is_none()
 });
@@ -42,6 +50,8 @@ enum Text {
     /// The seconds since the phase began follow it.
     Timed(String),
     Whole(String),
+    /// Like `Timed`, but there is no progress to log.
+    Waiting(String),
     Hidden,
 }
 
@@ -49,14 +59,17 @@ enum Text {
 #[must_use = "the phase ends when this is dropped"]
 pub struct Busy(u64);
 
-/// Names a phase that may be slow: "measuring the failover". On a terminal, the first call starts a thread. So a process that
+/// Names a phase that may be slow: "measuring the failover". The first call starts a thread, so a process that
 /// will enter a sandbox must not call it.
 pub fn busy(what: &str) -> Busy {
-    static DRAWER: Once = Once::new();
-    if *IS_WANTED {
-        DRAWER.call_once(start_drawing);
-    }
+    start_showing();
     begin(Text::Timed(what.to_owned()))
+}
+
+/// Like [`busy`], for a phase that only the user can end. A log does not get it.
+pub(crate) fn waiting(what: &str) -> Busy {
+    start_showing();
+    begin(Text::Waiting(what.to_owned()))
 }
 
 /// Hides the status line, while a prompt or another program has the terminal.
@@ -114,7 +127,7 @@ fn status() -> MutexGuard<'static, Status> {
 }
 
 fn room() -> usize {
-    width(&io::stderr()).unwrap_or(super::USUAL_WIDTH) - MARGIN
+    width(&io::stderr()).filter(|_| *CAN_REDRAW).map_or(LOG_ROOM, |width| width - MARGIN)
 }
 
 impl Status {
@@ -128,7 +141,8 @@ impl Status {
         self.phases.first().filter(|first| first.begun.elapsed() >= SHOW_AFTER)?;
         let phase = self.phases.last()?;
         match &phase.text {
-            Text::Timed(what) => {
+            Text::Waiting(_) if !*CAN_REDRAW => None,
+            Text::Timed(what) | Text::Waiting(what) => {
                 let seconds = format!("  {} s", phase.begun.elapsed().as_secs());
                 Some(shorten(&escape(what), room.saturating_sub(columns(&seconds))) + &seconds)
             }
@@ -138,14 +152,36 @@ impl Status {
     }
 }
 
-/// Starts the thread that draws. It blocks all signals, so they reach the thread that waits for them.
-fn start_drawing() {
-    let forever = || {
-        for spinner in SPINNER.into_iter().cycle() {
-            std::thread::sleep(FRAME);
-            draw(spinner);
+fn start_showing() {
+    static THREAD: Once = Once::new();
+    THREAD.call_once(|| spawn(if *CAN_REDRAW { keep_drawing } else { keep_logging }));
+}
+
+fn keep_drawing() {
+    for spinner in SPINNER.into_iter().cycle() {
+        std::thread::sleep(FRAME);
+        draw(spinner);
+    }
+}
+
+/// The intervals belong to the process and not to a phase, so a series of short phases is logged too.
+fn keep_logging() {
+    let begun = Instant::now();
+    std::thread::sleep(FIRST_LOG_AFTER);
+    loop {
+        let status = status();
+        let line = status.line(LOG_ROOM);
+        if let Some(line) = &line {
+            let seconds = begun.elapsed().as_secs();
+            util::stderr::print(&format!("[{:02}:{:02}] {line}\n", seconds / 60, seconds % 60));
         }
-    };
+        drop(status);
+        std::thread::sleep(if line.is_some() { LOG_INTERVAL } else { SHOW_AFTER });
+    }
+}
+
+/// Starts a thread that blocks all signals, so they reach the thread that waits for them.
+fn spawn(forever: fn()) {
     // SAFETY: both sets are plain data on this stack, and the mask of this thread is restored before the block ends.
     unsafe {
         let mut all = std::mem::zeroed();
