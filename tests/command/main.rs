@@ -26,6 +26,7 @@ mod mechanisms;
 mod networks;
 mod outputs;
 mod overview;
+mod pages;
 mod profile;
 mod releases;
 mod saved_runs;

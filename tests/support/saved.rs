@@ -17,3 +17,13 @@ pub(crate) fn saved_run(name: &str) -> (Place, PathBuf) {
     finish(Command::new("tar").arg("-xzf").arg(archive).arg("-C").arg(&run)).exits(0);
     (place, run)
 }
+
+/// Unpacks one of the projects whose results the manual shows, such as `failed`, into a new place.
+pub(crate) fn saved_project(name: &str) -> Place {
+    let place = Place::new();
+    let archive = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/runs/manual.tar.gz");
+    let mut tar = Command::new("tar");
+    finish(tar.arg("-xzf").arg(archive).arg("-C").arg(place.path()).args(["--strip-components=1", name]))
+        .exits(0);
+    place
+}

@@ -6,6 +6,7 @@ use std::path::Path;
 use checker::verdict::counted;
 use episodes::coverage::PointCoverage;
 use episodes::overlaps::ledger::Ledger;
+use episodes::scope::Topic;
 use episodes::situations::{PairCounts, Situation};
 use hunt::finding::Finding;
 use hunt::lifecycle::record::Record;
@@ -18,6 +19,7 @@ use suite::Language;
 use util::exit::Exit;
 
 use super::folder::StoredRun;
+use super::gaps;
 
 const OUTDATED: &str = "This hunt has tested an older store, and its findings no longer fail. Hunt again to search the new store.";
 
@@ -93,8 +95,8 @@ fn part(results: &[StoredResult], record: &Record, take: &mut dyn FnMut(&Finding
         findings: listed,
         earlier,
         suites: Vec::new(),
-        tested: summary.tested(Language::En),
-        not_tested: summary.not_tested(Language::En),
+        tested: tested(&summary),
+        not_tested: gaps::tables(&summary),
         grids: overlaps(&summary.coverage.overlaps)
             .into_iter()
             .chain(pairs(&summary.coverage.situations))
@@ -102,6 +104,7 @@ fn part(results: &[StoredResult], record: &Record, take: &mut dyn FnMut(&Finding
         reach: reach(&summary),
         functions: functions(&summary),
         times: summary.time_by_strategy(),
+        lists: if is_outdated { Vec::new() } else { lists(&summary) },
         notes: if is_outdated { vec![OUTDATED.to_owned()] } else { notes(&summary) },
     }
 }
@@ -128,7 +131,7 @@ fn entry(finding: &Finding, summary: &Summary) -> overview::Finding {
         cause.and_then(|cause| cause.quoted_message(Language::En)),
         cause.map(|cause| {
             format!(
-                "{} The first one was found after {:.0} s.",
+                "{} It was first found after {:.0} s.",
                 cause.sentence(Language::En),
                 cause.first_after_seconds
             )
@@ -175,17 +178,41 @@ fn state(state: FindingState) -> State {
 }
 
 fn facts(summary: &Summary) -> Vec<(&'static str, String)> {
+    // The scope counts each episode that has tested something once, under the size of its cluster.
+    let of_scope = summary.scope.tested().remove(&Topic::Clusters).unwrap_or_default();
+    let episodes = match of_scope.iter().fold(0, |sum: u64, (_, count)| sum.saturating_add(*count)) {
+        tested if tested < summary.episodes && !summary.scope.is_empty() => {
+            format!("{}, of which {tested} tested the store", summary.episodes)
+        }
+        _ => summary.episodes.to_string(),
+    };
     let mut facts = vec![
         ("searched for", format!("{:.0} s", summary.seconds)),
-        ("episodes", summary.episodes.to_string()),
-        ("calls", summary.calls.to_string()),
-        ("faults", sum(&summary.faults).to_string()),
+        ("episodes", episodes),
+        ("answered calls", summary.calls.to_string()),
+        ("injected faults", sum(&summary.faults).to_string()),
     ];
     if let Some(exercised) = &summary.exercised {
         facts.extend(exercised.leader_changes.map(|count| ("leader changes", count.to_string())));
         facts.push(("restarts", exercised.restarts.to_string()));
     }
     facts
+}
+
+/// The page counts each fault in one place, so that the table of their kinds adds up to the total at its top.
+fn tested(summary: &Summary) -> Vec<String> {
+    let lines = summary.tested(Language::En).into_iter();
+    let mut lines = Vec::from_iter(lines.filter(|(topic, _)| *topic != Topic::Faults).map(|(_, line)| line));
+    let mut further = summary.scope.tested().remove(&Topic::Faults).unwrap_or_default();
+    further.retain(|(name, _)| summary.faults.get(*name).is_none_or(|count| *count == 0));
+    if !further.is_empty() {
+        let names = Vec::from_iter(further.iter().map(|(name, count)| format!("{name} ({count})")));
+        lines.push(format!(
+            "faults that came only in reruns, or count as another kind below: {}",
+            names.join(", ")
+        ));
+    }
+    lines
 }
 
 fn sum(counts: &BTreeMap<String, u64>) -> u64 {
@@ -203,7 +230,11 @@ fn reach(summary: &Summary) -> Vec<Reach> {
     for fault in summary.left_out.keys() {
         faults.entry(fault.clone()).or_default();
     }
+    let gaps = summary.scope.gaps();
     let skipped = |fault: &str, count| {
+        if count > 0 && gaps.iter().any(|gap| gap.items.contains(&(Topic::Faults, fault))) {
+            return Some("not tested: it had no effect, or its episodes had no verdict".to_owned());
+        }
         if let (0, Some(why)) = (count, summary.left_out.get(fault)) {
             return Some(format!("left out: {why}"));
         }
@@ -261,7 +292,7 @@ fn overlaps(ledger: &Ledger) -> Option<Grid> {
         title: "Overlaps",
         caption: format!(
             "{done} of {all} overlaps were tried. A number says how often a file operation of that activity was held while the event \
-             of the column happened. Under `crash-at`, the node crashed there instead. A later hunt in this folder tries the empty cells first.{unseen}"
+             of the column happened. Under `crash-at`, the node crashed there instead.{unseen}"
         ),
         corner: "held",
         columns: columns.iter().map(|column| (*column).to_owned()).collect(),
@@ -280,7 +311,7 @@ fn pairs(counts: &PairCounts) -> Option<Grid> {
         title: "Situations and faults",
         caption: format!(
             "{reached} of {all} pairs were reached. A number says how often the fault hit a node in that situation. \
-             A later hunt in this folder tries the empty cells first."
+             One fault can count in several rows."
         ),
         corner: "a node that",
         columns: faults.iter().map(|fault| (*fault).to_owned()).collect(),
@@ -288,30 +319,29 @@ fn pairs(counts: &PairCounts) -> Option<Grid> {
     })
 }
 
-fn notes(summary: &Summary) -> Vec<String> {
-    let mut notes =
+fn lists(summary: &Summary) -> Vec<(&'static str, Vec<String>)> {
+    let of_episodes =
+        |count: u64, line: &dyn std::fmt::Display| format!("{}: {line}", counted(count, "episodes"));
+    let shortfalls =
         if summary.exit() == Exit::Vacuous { summary.shortfall_lines(Language::En) } else { Vec::new() };
-    notes.extend(summary.missing.iter().map(|part| format!("The part {part} has no result.")));
-    notes.extend(
-        summary
-            .undecided
-            .iter()
-            .map(|(why, count)| format!("{} without a verdict: {why}", counted(*count, "episodes"))),
-    );
-    notes.extend(
-        summary
-            .logged_lines()
-            .map(|(count, line)| format!("In the logs of {}: {line}", counted(count, "episodes"))),
-    );
-    let exceptions = summary.exception_lines(Language::En);
-    notes.extend(
-        exceptions
-            .iter()
-            .map(|line| format!("Warning: an exception came after a fault, and violates no check: {line}")),
-    );
-    notes.extend(summary.leak_lines(Language::En).iter().map(|line| format!("Possible leak: {line}")));
-    notes.extend(summary.problems.iter().map(|problem| problem.why.clone()));
-    notes.extend(summary.unfinished_work.iter().map(|work| format!("The time was too short for {work}")));
-    notes.extend(summary.error.iter().chain(&summary.remarks).cloned());
-    notes
+    vec![
+        ("Too little was tested", shortfalls),
+        ("Parts without a result", summary.missing.clone()),
+        (
+            "Episodes without a verdict",
+            summary.undecided.iter().map(|(why, count)| of_episodes(*count, why)).collect(),
+        ),
+        (
+            "Suspicious log lines",
+            summary.logged_lines().map(|(count, line)| of_episodes(count, &line)).collect(),
+        ),
+        ("Exceptions that came after a fault, and violate no check", summary.exception_lines(Language::En)),
+        ("Possible leaks", summary.leak_lines(Language::En)),
+        ("Work that did not fit into --for", summary.unfinished_work.clone()),
+    ]
+}
+
+fn notes(summary: &Summary) -> Vec<String> {
+    let problems = summary.problems.iter().map(|problem| &problem.why);
+    problems.chain(&summary.error).chain(&summary.remarks).cloned().collect()
 }

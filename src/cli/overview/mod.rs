@@ -3,6 +3,7 @@
 //! Invariant: an overview shows stored results. Nothing is judged again for it.
 
 pub(super) mod folder;
+mod gaps;
 pub(super) mod hunts;
 mod replaced;
 mod runs;
@@ -155,7 +156,7 @@ fn of(folder: &Path, results: Results) -> Overview {
     }
     if runs.iter().any(|run| !run.is_earlier) {
         let mut part = runs::part(folder, &runs);
-        part.notes.extend(gate.gap_lines().iter().map(|line| format!("Not tested: {line}")));
+        part.lists.push(("Not tested", gate.gap_lines()));
         let is_listed = |id: &str| {
             parts
                 .iter()

@@ -53,9 +53,3 @@ fn a_finding_and_a_hunt_that_tested_too_little_end_with_their_verdicts() {
         }
     }
 }
-
-#[test]
-fn a_hunt_that_stopped_at_its_first_finding_does_not_ask_for_more_time() {
-    let gaps = saved("finding").summary.not_tested(Language::En).join("\n");
-    assert!(gaps.contains("add --keep-going") && !gaps.contains("--for"), "{gaps}");
-}

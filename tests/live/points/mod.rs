@@ -214,7 +214,7 @@ fn a_hunt_that_keeps_going_lists_each_bug_once_and_passes_with_accepted_ones() {
     project
         .typed("hunt --merge raftcheck-runs/hunt-1-of-1.json --verbose")
         .exits(0)
-        .prints("Tested:\n  faults injected: ")
+        .prints("Tested:\n  faults that took effect, also in reruns: ")
         .prints("power-failure, clock, disk-error, disk-full: left out by --without");
     gate().complains("0 of 2 would run").complains("because accepted.txt accepts its finding");
 }

@@ -45,5 +45,8 @@ fn a_hunt_names_the_function_of_a_race() {
     done.exits(1).prints("when a thread stalled in `swap`");
     assert_eq!(result["findings"][0]["cause"]["id"], "wrong-value+stall-thread");
     let page = std::fs::read_to_string(place.path().join("runs/index.html")).unwrap();
-    assert!(page.contains("stall-thread ("), "the stalls are not listed as tested");
+    // The table counts the stalls of episodes, and a list names those that only reruns had.
+    let cell = page.split("<td>stall-thread</td><td>").nth(1).and_then(|rest| rest.split('<').next());
+    let is_counted = cell.is_some_and(|cell| cell.ends_with(" time") || cell.ends_with(" times"));
+    assert!(is_counted || page.contains("stall-thread ("), "the stalls are not listed as tested");
 }

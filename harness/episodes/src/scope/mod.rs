@@ -18,7 +18,7 @@ pub use self::gap::{Gap, Priority};
 
 // The names of the items that are no faults or workloads.
 const MANY_KEYS: &str = "thousands of keys";
-const EARLIER_FILES: &str = "files of an earlier episode";
+pub const EARLIER_FILES: &str = "files of an earlier episode";
 pub const LARGE_VALUES: &str = "large values";
 const EMPTY_VALUES: &str = "empty values";
 const DELETED_KEYS: &str = "deleted keys";

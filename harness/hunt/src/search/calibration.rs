@@ -35,7 +35,8 @@ pub(super) struct Measurements {
     pub(super) has_failover: bool,
     /// The failover times that runs have shown, in ascending order.
     pub(super) samples_ns: Vec<u64>,
-    pub(super) has_warned_of_time: bool,
+    /// The time of a start and the `--for` that a warning has named. The result repeats them, although the estimates have moved since.
+    pub(super) advised_time: Option<(u64, std::time::Duration)>,
     /// Whether runs are still looking for a first way to make a node need a snapshot.
     pub(super) is_measuring_snapshots: bool,
     /// What the next hunt may reuse.

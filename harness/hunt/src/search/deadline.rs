@@ -124,15 +124,19 @@ impl Hunt<'_> {
             true => 4 * self.start_and(1.0) + (self.waves() - 1) * self.usual_episode(),
             false => 4 * self.start_and(0.0),
         };
-        if self.search.limit < least && !std::mem::replace(&mut self.measured().has_warned_of_time, true) {
-            let sentence =
-                progress::too_short(self.subject().start_ns, self.ample_time(), self.search.language);
+        if self.search.limit < least && self.measured().advised_time.is_none() {
+            let (start_ns, time) = (self.subject().start_ns, self.ample_time());
+            self.measured().advised_time = Some((start_ns, time));
+            let sentence = progress::too_short(start_ns, time, self.search.language);
             self.note(&format!("warning: {sentence}"));
         }
     }
 
     /// The remark of a hunt that has had too few episodes, if the start of the store explains that.
     fn remark_on_time(&self) -> Option<String> {
+        if let Some((start_ns, time)) = self.measured().advised_time {
+            return Some(progress::too_short(start_ns, time, Language::En));
+        }
         // On a busy host, the time may be over before the first run of the calibration.
         let has_searched =
             self.workers.spent(Duration::ZERO).into_keys().any(|strategy| strategy != Strategy::Calibration);

@@ -337,6 +337,11 @@ fn a_time_that_cannot_suffice_is_named_with_one_that_does() {
     let short = hunt(store.clone(), options(40));
     let warning = short.notes.iter().find(|note| note.contains("needs 20s to start")).unwrap();
     assert_eq!(short.summary.exit(), Exit::Vacuous);
+    assert!(
+        short.summary.remarks.iter().any(|remark| warning.ends_with(remark)),
+        "{:?}",
+        short.summary.remarks
+    );
     let named = units::duration(warning.rsplit(' ').next().unwrap()).unwrap();
     let long = hunt(store, options((named / 1_000_000_000) as u32));
     assert_eq!((long.summary.exit(), long.notes.concat().contains("too short")), (Exit::AsExpected, false));

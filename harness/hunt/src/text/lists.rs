@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use checker::history::visible;
-use episodes::scope::{Priority, Scope};
+use episodes::scope::{Gap, Priority, Scope, Topic};
 use episodes::stored_phrases::translated;
 use events::moment::Moment;
 use report::Style;
@@ -95,14 +95,14 @@ impl Summary {
     }
 
     /// What was tested and how often, with one line for each topic.
-    pub fn tested(&self, language: Language) -> Vec<String> {
+    pub fn tested(&self, language: Language) -> Vec<(Topic, String)> {
         scope::tested(&self.scope, language)
     }
 
-    /// Everything that was not tested, each with its remedy.
-    pub fn not_tested(&self, language: Language) -> Vec<String> {
+    /// What would close a gap of this hunt.
+    pub fn remedy(&self, gap: &Gap<'_>, language: Language) -> String {
         let go_on = if self.has_stopped_early() { GoOn::KeepGoing } else { GoOn::MoreTime };
-        scope::not_tested(&self.scope, go_on, language)
+        scope::remedy(gap, go_on, language)
     }
 
     /// Why a moment is missing from all episodes.
@@ -154,12 +154,10 @@ impl Summary {
 
     fn coverage_lists(&self, language: Language) -> Vec<List> {
         let scope = self.scope_to_show();
+        let tested = scope::tested(&scope, language).into_iter().map(|(_, line)| line);
         let mut lists = vec![
-            list(&localized!(language, "已测试", "Tested"), scope::tested(&scope, language)),
-            list(
-                &localized!(language, "未测试", "Not tested"),
-                scope::not_tested(&scope, GoOn::MoreTime, language),
-            ),
+            list(&localized!(language, "已测试", "Tested"), tested),
+            list(&localized!(language, "未测试", "Not tested"), scope::not_tested(&scope, language)),
         ];
         if self.has_searched() {
             let in_json =

@@ -1,7 +1,7 @@
 //! What a hunt has and has not tested, in words.
 
 use checker::history::visible;
-use episodes::scope::{Gap, LARGE_VALUES, Scope, Topic};
+use episodes::scope::{EARLIER_FILES, Gap, LARGE_VALUES, Scope, Topic};
 use episodes::stored_phrases::translated;
 use judge::NotTested;
 use suite::{Language, localized};
@@ -17,7 +17,7 @@ pub(super) enum GoOn {
 }
 
 /// One line for each topic.
-pub(super) fn tested(scope: &Scope, language: Language) -> Vec<String> {
+pub(super) fn tested(scope: &Scope, language: Language) -> Vec<(Topic, String)> {
     let item = |topic, (name, count): (&str, u64)| {
         let name = if name == LARGE_VALUES {
             let size = match scope.value_bytes_max() {
@@ -34,7 +34,7 @@ pub(super) fn tested(scope: &Scope, language: Language) -> Vec<String> {
         let label = label(topic, language)?;
         let items = Vec::from_iter(items.into_iter().map(|gap| item(topic, gap)))
             .join(&localized!(language, "、", ", "));
-        Some(visible(&localized!(language, "{label}：{items}", "{label}: {items}")).into_owned())
+        Some((topic, visible(&localized!(language, "{label}：{items}", "{label}: {items}")).into_owned()))
     };
     scope.tested().into_iter().filter_map(line).collect()
 }
@@ -43,6 +43,7 @@ pub(super) fn tested(scope: &Scope, language: Language) -> Vec<String> {
 fn item_name(topic: Topic, name: &str, language: Language) -> String {
     match topic {
         Topic::Faults | Topic::Workloads => name.to_owned(),
+        _ if name == EARLIER_FILES => localized!(language, "带着已有数据启动", "a start with existing data"),
         _ => translated(name, language),
     }
 }
@@ -50,7 +51,9 @@ fn item_name(topic: Topic, name: &str, language: Language) -> String {
 /// What is counted. The table of pairs has the counts of the situations, so they get no line.
 fn label(topic: Topic, language: Language) -> Option<String> {
     Some(match topic {
-        Topic::Faults => localized!(language, "注入的故障", "faults injected"),
+        Topic::Faults => {
+            localized!(language, "生效的故障（含复现时的运行）", "faults that took effect, also in reruns")
+        }
         Topic::Situations => return None,
         Topic::Workloads => localized!(language, "各负载的轮数", "episodes by workload"),
         Topic::Clusters => localized!(language, "各集群规模的轮数", "episodes by cluster"),
@@ -61,8 +64,8 @@ fn label(topic: Topic, language: Language) -> Option<String> {
 }
 
 /// One line for each gap, and for each reason why an audit could not read a replica.
-pub(super) fn not_tested(scope: &Scope, go_on: GoOn, language: Language) -> Vec<String> {
-    let gaps = scope.gaps().into_iter().map(|gap| gap_line(&gap, gap.items.len(), go_on, language));
+pub(super) fn not_tested(scope: &Scope, language: Language) -> Vec<String> {
+    let gaps = scope.gaps().into_iter().map(|gap| gap_line(&gap, gap.items.len(), language));
     let replicas = scope.unaudited().iter().map(|(why, count)| {
         let why = translated(&visible(why), language);
         match count {
@@ -80,23 +83,23 @@ pub(super) fn not_tested(scope: &Scope, go_on: GoOn, language: Language) -> Vec<
 /// The first items of a gap, and the remedy. The phrase of a situation is long, so it is named only if it comes first, and then alone.
 pub(super) fn short_line(gap: &Gap<'_>, language: Language) -> String {
     let before_situations = gap.items.iter().take_while(|(topic, _)| *topic != Topic::Situations).count();
-    gap_line(gap, before_situations.clamp(1, NAMED_MAX), GoOn::MoreTime, language)
+    gap_line(gap, before_situations.clamp(1, NAMED_MAX), language)
 }
 
-fn gap_line(gap: &Gap<'_>, named: usize, go_on: GoOn, language: Language) -> String {
+fn gap_line(gap: &Gap<'_>, named: usize, language: Language) -> String {
     let (named, others) = gap.items.split_at(named.min(gap.items.len()));
-    let phrases = named.chunk_by(|one, next| one.0 == next.0).map(|items| phrase(items, language));
+    let phrases = named.chunk_by(|one, next| one.0 == next.0).map(|items| gap_phrase(items, language));
     let phrases = Vec::from_iter(phrases).join(&localized!(language, "；", "; "));
     let more = match others.len() {
         0 => String::new(),
         others => localized!(language, "，以及另外 {others} 项", ", and {others} more"),
     };
-    let remedy = remedy(gap, go_on, language);
+    let remedy = remedy(gap, GoOn::MoreTime, language);
     visible(&localized!(language, "{phrases}{more}：{remedy}", "{phrases}{more}: {remedy}")).into_owned()
 }
 
 /// Names some items of one topic.
-fn phrase(items: &[(Topic, &str)], language: Language) -> String {
+pub fn gap_phrase(items: &[(Topic, &str)], language: Language) -> String {
     let names = Vec::from_iter(items.iter().map(|(topic, name)| item_name(*topic, name, language)));
     let list = names.join(&localized!(language, "、", ", "));
     match items[0].0 {
@@ -111,7 +114,7 @@ fn phrase(items: &[(Topic, &str)], language: Language) -> String {
     }
 }
 
-fn remedy(gap: &Gap<'_>, go_on: GoOn, language: Language) -> String {
+pub(super) fn remedy(gap: &Gap<'_>, go_on: GoOn, language: Language) -> String {
     match (gap.reason, gap.remedy, go_on) {
         (Some(NotTested::MissingKeys { keys }), ..) if *keys == ["leader"] => localized!(
             language,

@@ -28,9 +28,9 @@ fn line(shortfall: Shortfall<'_>, language: Language) -> String {
             let calls = calls.text(language);
             localized!(
                 language,
-                "{calls}。请用 `raftcheck try` 检查这个调用。如果存储过载，请在存储文件的 `client.limits` 中设置较低的 `rate`。",
-                "{calls}. Check that call with `raftcheck try`. If the store is overloaded, state a lower `rate` under \
-                 `client.limits` in its file."
+                "{calls}。请用 `raftcheck try` 检查这个调用。如果存储过载或限流，请在存储文件的 `client.limits` 中设置较低的 `rate`。",
+                "{calls}. Check that call with `raftcheck try`. If the store is overloaded or limits its rate, state a \
+                 lower `rate` under `client.limits` in its file."
             )
         }
         Shortfall::VacuousEpisodes { vacuous, all, why } => {

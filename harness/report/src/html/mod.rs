@@ -11,6 +11,7 @@ pub(crate) mod escape;
 mod figures;
 mod frame;
 pub mod grid;
+mod heat;
 mod items;
 mod keys;
 mod lanes;

@@ -12,6 +12,7 @@ use util::exit::Exit;
 
 use super::escape::{address, clip, html, prose};
 use super::frame::{self, pill};
+use super::heat::HeatScale;
 use super::page::{Table, Tone};
 use crate::document::Document;
 
@@ -22,6 +23,8 @@ pub const FILE: &str = "index.html";
 const LISTED: usize = 500;
 /// A longer list is closed at first.
 const OPEN: usize = 12;
+/// Further notes of one kind are folded.
+const NOTES_UNFOLDED: usize = 3;
 /// Characters of a text.
 const LONG: usize = 600;
 /// The most characters for the functions of one package. The JSON result has all.
@@ -53,15 +56,35 @@ pub struct Part {
     /// The known findings that did not come back.
     pub earlier: Vec<Finding>,
     pub suites: Vec<SuiteRuns>,
-    /// What a hunt has tested and what it has not, a line each.
+    /// What a hunt has tested, a line for each topic.
     pub tested: Vec<String>,
-    pub not_tested: Vec<String>,
+    pub not_tested: Vec<GapTable>,
     pub grids: Vec<Grid>,
     pub reach: Vec<Reach>,
     pub functions: Vec<FunctionGroup>,
     /// One line for each strategy of a hunt.
     pub times: Vec<String>,
+    /// Notes of one kind, under a title that says what they have in common.
+    pub lists: Vec<(&'static str, Vec<String>)>,
     pub notes: Vec<String>,
+}
+
+/// Things that a hunt has not tested, and whose remedies are of one kind.
+#[derive(Debug)]
+pub struct GapTable {
+    /// What the remedies have in common. A table with a title is closed at first.
+    pub title: Option<&'static str>,
+    /// The heading of the column of the remedies.
+    pub column: &'static str,
+    pub rows: Vec<GapRow>,
+}
+
+/// What one remedy would add.
+#[derive(Debug)]
+pub struct GapRow {
+    /// A phrase for each topic, with the items that it only counts.
+    pub phrases: Vec<(String, Vec<String>)>,
+    pub remedy: String,
 }
 
 /// How often each combination of two things was reached.
@@ -249,7 +272,8 @@ fn part(text: &mut String, part: &Part) {
     more(text, part.findings.len(), "findings");
     earlier_findings(text, &part.earlier);
     suites(text, &part.suites);
-    list(text, "Notes", &part.notes);
+    part.lists.iter().for_each(|(title, lines)| notes(text, title, lines));
+    notes(text, "Notes", &part.notes);
 }
 
 /// What a part has and has not tested, under a heading that names the part.
@@ -263,8 +287,11 @@ fn coverage(text: &mut String, part: &Part) {
 
 /// The tables of a hunt say most of what its lists say, so the lists are then folded.
 fn coverage_sections(text: &mut String, part: &Part) {
-    part.grids.iter().for_each(|item| grid(text, item));
     gaps(text, &part.not_tested);
+    part.grids.iter().for_each(|item| grid(text, item));
+    if !part.grids.is_empty() {
+        text.push_str("<p class=\"hint\">A later hunt in this folder tries the empty cells first.</p>\n");
+    }
     let mut lists = String::new();
     list(&mut lists, "Tested", &part.tested);
     let reach: Vec<&Reach> = part.reach.iter().filter(|reach| !reach.things.is_empty()).collect();
@@ -417,18 +444,27 @@ fn grid(text: &mut String, Grid { title, caption, corner, columns, rows }: &Grid
         let _ = write!(text, "<th scope=\"col\"><span>{}</span></th>", html(&clip(column, LONG)));
     }
     text.push_str("</tr></thead><tbody>\n");
+    let scale =
+        HeatScale::up_to(rows.iter().flat_map(|(_, cells)| cells).flatten().copied().max().unwrap_or(0));
     for (name, cells) in rows.iter().take(LISTED) {
         let _ = write!(text, "<tr><th scope=\"row\">{}</th>", html(&clip(name, LONG)));
         for cell in cells.iter().take(LISTED) {
             let _ = match cell {
                 Some(0) => write!(text, "<td class=\"unreached\"></td>"),
-                Some(count) => write!(text, "<td class=\"reached\">{count}</td>"),
+                Some(count) => write!(text, "<td class=\"heat-{}\">{count}</td>", scale.level(*count)),
                 None => write!(text, "<td>–</td>"),
             };
         }
         text.push_str("</tr>\n");
     }
-    text.push_str("</tbody></table></div></section>\n");
+    text.push_str("</tbody></table></div>\n<p class=\"legend\"><span><span class=\"key unreached\"></span>never</span> ");
+    for (level, range) in scale.ranges() {
+        let _ = write!(text, "<span><span class=\"key heat-{level}\"></span>{range}</span> ");
+    }
+    if rows.iter().any(|(_, cells)| cells.contains(&None)) {
+        text.push_str("<span>– not possible</span>");
+    }
+    text.push_str("</p></section>\n");
 }
 
 fn reached(text: &mut String, Reach { title, verb, unit, things }: &Reach) {
@@ -502,16 +538,48 @@ fn list(text: &mut String, title: &str, lines: &[String]) {
     *text += &document.html();
 }
 
-/// Shows the first gaps, which are those most worth closing, and folds the others.
-fn gaps(text: &mut String, lines: &[String]) {
-    const UNFOLDED: usize = 3;
-    let (first, others) = lines.split_at(UNFOLDED.min(lines.len()));
+/// Shows the first notes, and folds the others.
+fn notes(text: &mut String, title: &str, lines: &[String]) {
+    let (first, others) = lines.split_at(NOTES_UNFOLDED.min(lines.len()));
     let mut folded = Document::default();
     folded.list(clipped(others));
     let mut document = Document::default();
-    document.titled_list("Not tested", &clipped(first));
+    document.titled_list(title, &clipped(first));
     document.folded(&format!("and {} more", others.len()), folded);
     *text += &document.html();
+}
+
+fn gaps(text: &mut String, tables: &[GapTable]) {
+    if tables.is_empty() {
+        return;
+    }
+    text.push_str("<section class=\"gaps\"><h2>Not tested</h2>\n");
+    for GapTable { title, column, rows } in tables {
+        if let Some(title) = title {
+            let _ = write!(text, "<details><summary>{title} <small>({})</small></summary>", rows.len());
+        }
+        let _ =
+            writeln!(text, "<table><thead><tr><th>what is missing</th><th>{column}</th></tr></thead><tbody>");
+        rows.iter().take(LISTED).for_each(|row| gap_row(text, row));
+        text.push_str("</tbody></table>");
+        more(text, rows.len(), "rows");
+        text.push_str(if title.is_some() { "</details>\n" } else { "\n" });
+    }
+    text.push_str("</section>\n");
+}
+
+fn gap_row(text: &mut String, GapRow { phrases, remedy }: &GapRow) {
+    let mut cell = Document::default();
+    for (phrase, items) in phrases {
+        if items.is_empty() {
+            cell.paragraph(clip(phrase, LONG));
+        } else {
+            let mut folded = Document::default();
+            folded.list(clipped(items));
+            cell.folded(phrase, folded);
+        }
+    }
+    let _ = writeln!(text, "<tr><td>{}</td><td>{}</td></tr>", cell.html(), short(remedy));
 }
 
 /// The lines of a list that a page has room for.
