@@ -42,7 +42,7 @@ fn the_comments_of_a_new_file_name_it_only_if_it_is_not_the_default() {
     place.typed("init other").exits(0);
     let text = |file| std::fs::read_to_string(place.path().join(file)).unwrap();
     assert!(text("mine.yaml").contains("raftcheck try\n") && !text("mine.yaml").contains("mine.yaml"));
-    assert!(text("other.yaml").contains("raftcheck run partition --store other.yaml\n"));
+    assert!(text("other.yaml").contains("raftcheck try other.yaml\n"));
 }
 
 #[test]

@@ -14,6 +14,26 @@ fn a_first_suite_fits_the_bundled_store_and_a_first_store_file() {
 }
 
 #[test]
+fn the_store_file_of_the_tutorial_needs_no_edit() {
+    let place = Place::new();
+    place.typed("init --tutorial").exits(0).prints("Now type: raftcheck try\n");
+    let file = std::fs::read_to_string(place.path().join("my-kv.yaml")).unwrap();
+    assert!(file.contains("\nstart: python3 kv.py --id ") && file.contains("\nstatus: "), "{file}");
+    assert!(!file.contains("Fill in"), "{file}");
+    place.typed("run partition --dry-run").exits(0);
+}
+
+#[test]
+fn a_template_leaves_the_choice_of_the_next_test_to_try() {
+    for protocol in ["http", "redis", "postgres", "mysql", "program", "maelstrom"] {
+        let place = Place::new();
+        place.typed(&format!("init --from {protocol}")).exits(0).prints("type: raftcheck try\n");
+        let file = std::fs::read_to_string(place.path().join("my-kv.yaml")).unwrap();
+        assert!(!file.contains("raftcheck run") && !file.contains("raftcheck hunt"), "{file}");
+    }
+}
+
+#[test]
 fn the_number_of_nodes_is_replaced_before_the_suite_is_checked() {
     let place = Place::new();
     place

@@ -3,7 +3,7 @@
 #
 #     raftcheck try NAME.yaml
 #
-# Then break the network: raftcheck run partition --store NAME.yaml
+# It then prints the command that tests your store under faults.
 
 name: NAME
 

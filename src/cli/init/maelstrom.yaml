@@ -2,7 +2,8 @@
 # with <-, then type
 #
 #     raftcheck try NAME.yaml
-#     raftcheck run partition --store NAME.yaml
+#
+# It then prints the command that tests your store under faults.
 
 name: NAME
 

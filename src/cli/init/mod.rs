@@ -76,7 +76,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let (mut text, programs) = match &args.like {
         Some(store) => copy(store, &args.name),
         None if args.suite => (suite(args), Vec::new()),
-        None if args.tutorial => (template(args).0, vec![("kv.py", TUTORIAL_STORE)]),
+        None if args.tutorial => (for_tutorial(&template(args).0), vec![("kv.py", TUTORIAL_STORE)]),
         None => template(args),
     };
     let is_default = !args.suite && !super::default_store::exists();
@@ -94,18 +94,29 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         terminal::print(&format!("wrote {path}\n"));
     }
     let task = if args.like.is_some() || args.suite {
-        "change it as you need"
+        "change it as you need, and "
     } else if matches!(args.from, Protocol::Postgres | Protocol::Mysql) {
-        "check the lines marked with <-"
+        "check the lines marked with <-, and "
     } else if args.tutorial {
-        "replace ./server by `python3 kv.py` in the line `start`"
+        ""
     } else {
-        "fill in the lines marked with <-"
+        "fill in the lines marked with <-, and "
     };
     let next = if args.suite { "run" } else { "try" };
     let argument = if is_default { String::new() } else { format!(" {file}") };
-    terminal::print(&format!("Now {task}, and type: raftcheck {next}{argument}\n"));
+    terminal::print(&format!("Now {task}type: raftcheck {next}{argument}\n"));
     Ok(Exit::AsExpected)
+}
+
+/// Fills in the template for HTTP, so that it starts the store of the tutorial.
+fn for_tutorial(template: &str) -> String {
+    template
+        .replace(
+            "Fill in the lines marked\n# with <-, and repeat",
+            "The lines marked with <- are\n# filled in for kv.py. Repeat",
+        )
+        .replace("start: ./server ", "start: python3 kv.py ")
+        .replace("# status: ", "status: ")
 }
 
 /// Adds the mark, and leaves the file's name out of the commands in its comments.

@@ -4,7 +4,8 @@
 #
 #     raftcheck try NAME.yaml
 #
-# Then ask: raftcheck ask --store NAME.yaml which isolation do I get
+# It then prints the command that tests your store under faults.
+# You can also ask: raftcheck ask --store NAME.yaml which isolation do I get
 
 name: NAME
 

@@ -11,7 +11,6 @@ use std::path::Path;
 use page::{Command, Edit, Instruction, instructions};
 use testkit::Case;
 
-use crate::support::install;
 use crate::support::manual::{self, Origin, Reader};
 
 const READMES: [&str; 2] = [include_str!("../../../README.md"), include_str!("../../../README.zh.md")];
@@ -68,8 +67,6 @@ impl Reader {
             for edit in edits_of_the_tutorial().iter().filter(|edit| edit.file == "kv.py") {
                 self.edits(edit);
             }
-            let script = self.place.write("server.sh", "#!/bin/sh\nexec python3 \"${0%/*}/kv.py\" \"$@\"\n");
-            install(&script, &self.place.path().join("server"));
         }
         if ["raftcheck explain", "raftcheck shrink"].contains(&line) {
             let scenario = Path::new(env!("CARGO_MANIFEST_DIR")).join("src/cli/demo/scenario.yaml");
