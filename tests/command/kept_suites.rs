@@ -58,7 +58,7 @@ fn kept_suites_are_found_beside_and_above_the_store_file() {
     };
     from_below().prints("raftcheck-found/cache/lost.yaml: lost");
     place.write("db/.git", "");
-    from_below().complains("0 kept suites run");
+    from_below().complains("no earlier findings are retested");
 }
 
 #[test]

@@ -30,7 +30,7 @@ fn a_row_states_the_measured_outage() {
     let mut command = raftcheck(&["ask", "majority-down", "--cell", "writes-of-3-with-leader"]);
     let done = finish(command.args(["--lang", "en", "--out"]).arg(place.out()))
         .exits(0)
-        .prints("No write succeeds for ")
+        .prints("No write succeeds (the experiment watched this for ")
         .prints("the longest gap is ");
     assert!(!done.stdout.contains("for at least"), "{done}");
 }

@@ -10,6 +10,7 @@ pub fn counted(count: u64, things: &str) -> String {
     let words = things.split(' ').map(|word| match word.strip_suffix('s') {
         Some(stem) if plural => {
             plural = false;
+            let stem = stem.strip_suffix('e').filter(|stem| stem.ends_with("ss")).unwrap_or(stem);
             stem.strip_suffix("ie").map_or_else(|| stem.to_owned(), |stem| format!("{stem}y"))
         }
         _ => word.to_owned(),
@@ -24,6 +25,7 @@ mod tests {
     #[test]
     fn one_thing_is_no_plural() {
         assert_eq!(counted(0, "votes"), "0 votes");
+        assert_eq!(counted(1, "child processes"), "1 child process");
         assert_eq!(counted(2, "applied entries"), "2 applied entries");
         for (things, singular) in [
             ("votes", "1 vote"),

@@ -118,7 +118,8 @@ pub enum DiskEdit {
 pub fn available() -> Result<(), String> {
     server::open_device().map(drop).map_err(|error| {
         let fix = match error.kind() {
-            io::ErrorKind::PermissionDenied => "sudo setfacl -m \"u:$USER:rw\" /dev/fuse",
+            // That is the mode which udev gives it. `setfacl` is missing from a plain Debian.
+            io::ErrorKind::PermissionDenied => "sudo chmod a+rw /dev/fuse",
             _ => "sudo modprobe fuse; inside a container, start it with `--device /dev/fuse`",
         };
         format!("disk faults need access to /dev/fuse: {error}\n  to fix it: {fix}")

@@ -209,18 +209,17 @@ fn live(claim: &Liveness, measured_ns: Option<u64>, language: Language) -> Strin
 
 fn stalls(claim: &Liveness, measured_ns: Option<u64>, language: Language) -> String {
     let time = time(measured_ns.unwrap_or(claim.bound_ns), language);
-    let time = match measured_ns {
-        Some(_) => localized!(language, "连续 {time}", "{time}"),
-        None => localized!(language, "至少 {time}", "at least {time}"),
+    let (zh, en) = match claim.of {
+        ProgressKind::Writes => ("没有写入成功", "no write succeeds"),
+        ProgressKind::Reads => ("没有读得到回答", "no read gets an answer"),
+        ProgressKind::Elections => ("选不出 leader", "no leader is elected"),
     };
-    match claim.of {
-        ProgressKind::Writes => localized!(language, "{time}没有写入成功", "no write succeeds for {time}"),
-        ProgressKind::Reads => {
-            localized!(language, "{time}没有读得到回答", "no read gets an answer for {time}")
+    match measured_ns {
+        // The scenario usually ends the outage, so the figure is no property of the store.
+        Some(_) => {
+            localized!(language, "{zh}（实验观察了 {time}）", "{en} (the experiment watched this for {time})")
         }
-        ProgressKind::Elections => {
-            localized!(language, "{time}选不出 leader", "no leader is elected for {time}")
-        }
+        None => localized!(language, "至少 {time}{zh}", "{en} for at least {time}"),
     }
 }
 

@@ -57,7 +57,7 @@ pub(super) fn kept_suites(
     let has_store_file = args.store.as_deref().is_some_and(Path::is_file);
     if kept.is_empty() && named.is_empty() && tally.is_empty() && has_store_file && args.found.is_none() {
         note(&format!(
-            "note: 0 kept suites run, because no {} here or near the store file has any",
+            "note: no earlier findings are retested. A hunt saves their suites in {}/, and there are none here or near the store file",
             found::FOLDER
         ));
     }

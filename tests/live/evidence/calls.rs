@@ -6,7 +6,15 @@ use crate::support::twin::{twin, writes};
 #[test]
 fn a_store_that_refuses_most_reads_has_not_passed_and_a_busy_one_has() {
     let store = twin("register, keys: 1, mix: { read: 3, write: 1 }").steps(&[&writes(30)]);
-    store.clone().bugs("rare-reads").run().done.exits(4).prints("`read` calls (").prints("429");
+    store
+        .clone()
+        .bugs("rare-reads")
+        .run()
+        .done
+        .exits(4)
+        .prints("`read` calls (")
+        .prints("429")
+        .prints("`client.limits`");
     store.habits("busy/3").run().exits(0);
 }
 

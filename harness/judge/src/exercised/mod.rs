@@ -177,8 +177,8 @@ impl Exercised {
         let events = [
             (self.leader_changes, "leader changes"),
             (self.restarts, "restarts"),
-            (Some(self.crashes), "deaths by a crash"),
-            (Some(self.logged.len() as u64), "troubles in the logs"),
+            (Some(self.crashes), "crashed child processes"),
+            (Some(self.logged.len() as u64), "suspicious log lines"),
             (self.leaks.as_ref().map(|leaks| leaks.found.len() as u64), "possible leaks"),
         ];
         for (count, what) in events {

@@ -270,7 +270,8 @@ pub(crate) fn vacuity(
     // The cells of a question share one list of checks, and some are meant to make the calls fail.
     let is_question =
         || std::fs::read(dir.file("suite.yaml")).is_ok_and(|text| suite::has_any_key(&text, &["question"]));
-    let failing = exercised.call_success.failing().map(|calls| calls.text(Language::En));
+    let hint = ". If the store limits its rate, state a lower `rate` under `client.limits` in its file";
+    let failing = exercised.call_success.failing().map(|calls| calls.text(Language::En) + hint);
     if let Some(why) = failing.or_else(|| idle_named_check(plan, recorded, checks))
         && !is_question()
     {

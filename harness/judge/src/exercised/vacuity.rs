@@ -205,7 +205,7 @@ mod tests {
         };
         assert_eq!(
             exercised.brief(FaultCounts { installed: 3, ..FaultCounts::default() }),
-            "3 faults, 1 leader change, 2 restarts, 1 death by a crash, n3 serves nothing, not all was checked"
+            "3 faults, 1 leader change, 2 restarts, 1 crashed child process, n3 serves nothing, not all was checked"
         );
         assert_eq!(
             exercised.line(FaultCounts { installed: 3, skipped: 2, ..FaultCounts::default() }),
