@@ -3,6 +3,9 @@
 //! Invariant: everything that this crate creates (process, namespace, interface, mount) lives inside the sandbox of
 //! the run and dies with it. Knows nothing of suites, faults or verdicts.
 
+#[cfg(not(any(target_arch = "x86_64", target_arch = "aarch64")))]
+compile_error!("raftcheck knows the system calls and the registers of x86-64 and ARM64 only");
+
 pub mod bridge;
 mod bytes;
 mod calls;

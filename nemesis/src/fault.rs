@@ -121,7 +121,7 @@ impl Requirements {
                 DiskFaultScope::All => "`/dev/fuse`, for disks in memory",
             }),
             bad_lines.then_some("the packet switch (`network: switch`, the default)"),
-            clocks.then_some("ptrace and seccomp on x86_64, to give each node its own clocks"),
+            clocks.then_some("ptrace and seccomp, to give each node its own clocks"),
             spare.map(|_| "a spare host (`spares: 1` in `system`)"),
             programs.then_some("another build of the store (`programs` in `system`)"),
             roles.then_some("a store that reports its leader"),

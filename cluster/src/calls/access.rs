@@ -28,8 +28,7 @@ const CALLS: &[(libc::c_long, Kind, bool)] = &[
     (libc::SYS_openat, Kind::Open, true),
     (libc::SYS_openat2, Kind::OpenHow, true),
     (libc::SYS_renameat2, Kind::Rename, true),
-    // The crate `libc` lacks the number of renameat for aarch64.
-    (if cfg!(target_arch = "x86_64") { 264 } else { 38 }, Kind::Rename, true),
+    (super::SYS_RENAMEAT, Kind::Rename, true),
     #[cfg(target_arch = "x86_64")]
     (libc::SYS_open, Kind::Open, false),
     #[cfg(target_arch = "x86_64")]

@@ -89,10 +89,7 @@ const CALLS: &[(libc::c_long, Operation, Names)] = &[
     (libc::SYS_unlinkat, Operation::Remove, Names::Path(1)),
     (libc::SYS_renameat2, Operation::Rename, Names::Path(1)),
     (libc::SYS_linkat, Operation::Link, Names::Linked),
-    #[cfg(target_arch = "aarch64")]
-    (38, Operation::Rename, Names::Path(1)),
-    #[cfg(target_arch = "x86_64")]
-    (libc::SYS_renameat, Operation::Rename, Names::Path(1)),
+    (super::SYS_RENAMEAT, Operation::Rename, Names::Path(1)),
     #[cfg(target_arch = "x86_64")]
     (libc::SYS_rename, Operation::Rename, Names::Path(0)),
     #[cfg(target_arch = "x86_64")]

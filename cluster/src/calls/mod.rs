@@ -24,6 +24,9 @@ use listener::{CallFilter, ListenerEvent};
 pub(crate) use loading::LoadCall;
 pub(crate) use view::{DataView, plain};
 
+/// The crate `libc` lacks this number for aarch64.
+pub(crate) const SYS_RENAMEAT: libc::c_long = if cfg!(target_arch = "x86_64") { 264 } else { 38 };
+
 /// A handler for the calls of one start of a node.
 pub(crate) trait CallHandler: Send {
     /// Whether it wants to see every change of a file, and not only of syncs.

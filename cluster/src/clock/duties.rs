@@ -8,7 +8,8 @@ use super::page::{ClockPage, TracerCounter, now};
 use super::patch::{PatchData, PatchError, patch};
 use super::waits::Waits;
 use super::{filter, readings, results};
-use crate::tracer::calls::{go_on, registers, trace};
+use crate::tracer::calls::{go_on, trace};
+use crate::tracer::registers::Registers;
 use crate::tracer::{Duties, Tracing};
 
 pub(super) struct ClockDuties<'a> {
@@ -53,7 +54,7 @@ impl Duties for ClockDuties<'_> {
     }
 
     fn call_begins(&mut self, thread: i32) {
-        let Ok(call) = registers(thread) else { return };
+        let Ok(call) = Registers::of(thread) else { return };
         if results::has_time(&call, self.page) {
             self.waits.forget(thread);
             let _ = trace(libc::PTRACE_SYSCALL, thread, 0, 0);

@@ -35,17 +35,21 @@ const READ_CLOCKS: [i32; 7] = [
     libc::CLOCK_TAI,
 ];
 
-/// A call is handed over if all its tests hold. The most frequent come first.
+/// A call is handed over if all its tests hold. The most frequent come first. ARM64 lacks the older calls that a newer one
+/// has replaced, such as `poll`.
 const CALLS: &[(libc::c_long, &[Test])] = &[
     (libc::SYS_futex, &[Test::OneOf(1, 0x7f, &TIMED_FUTEXES), Test::Pointer(3)]),
+    #[cfg(target_arch = "x86_64")]
     (libc::SYS_epoll_wait, &[Test::Positive(3)]),
     (libc::SYS_epoll_pwait, &[Test::Positive(3)]),
+    #[cfg(target_arch = "x86_64")]
     (libc::SYS_poll, &[Test::Positive(2)]),
     (libc::SYS_clock_nanosleep, &[]),
     (libc::SYS_nanosleep, &[]),
     (libc::SYS_restart_syscall, &[]),
     (libc::SYS_ppoll, &[Test::Pointer(2)]),
     (libc::SYS_pselect6, &[Test::Pointer(4)]),
+    #[cfg(target_arch = "x86_64")]
     (libc::SYS_select, &[Test::Pointer(4)]),
     (libc::SYS_epoll_pwait2, &[Test::Pointer(3)]),
     (libc::SYS_rt_sigtimedwait, &[Test::Pointer(2)]),
@@ -62,6 +66,7 @@ const CALLS: &[(libc::c_long, &[Test])] = &[
     (libc::SYS_timerfd_settime, &[]),
     (libc::SYS_timer_settime, &[]),
     (libc::SYS_setitimer, &[Test::OneOf(0, ALL_BITS, &[libc::ITIMER_REAL])]),
+    #[cfg(target_arch = "x86_64")]
     (libc::SYS_alarm, &[]),
     (
         libc::SYS_setsockopt,
@@ -69,6 +74,7 @@ const CALLS: &[(libc::c_long, &[Test])] = &[
     ),
     (libc::SYS_clock_gettime, &[Test::OneOf(0, ALL_BITS, &READ_CLOCKS)]),
     (libc::SYS_gettimeofday, &[]),
+    #[cfg(target_arch = "x86_64")]
     (libc::SYS_time, &[]),
     (libc::SYS_times, &[]),
     (libc::SYS_sysinfo, &[]),
@@ -84,7 +90,9 @@ const FILE_CALLS: &[(libc::c_long, &[Test])] = &[
     (libc::SYS_newfstatat, &[]),
     (libc::SYS_fstat, &[]),
     (libc::SYS_statx, &[]),
+    #[cfg(target_arch = "x86_64")]
     (libc::SYS_stat, &[]),
+    #[cfg(target_arch = "x86_64")]
     (libc::SYS_lstat, &[]),
     (libc::SYS_utimensat, &[Test::Pointer(2)]),
 ];
@@ -178,11 +186,19 @@ mod tests {
             (libc::SYS_futex, [1, until, 0, 1 << 32], true),
             (libc::SYS_futex, [1, wait, 0, 0], false),
             (libc::SYS_futex, [1, wake, 1, 1], false),
+            #[cfg(target_arch = "x86_64")]
             (libc::SYS_epoll_wait, [3, 1, 8, 100], true),
+            (libc::SYS_epoll_pwait, [3, 1, 8, 100], true),
             (libc::SYS_epoll_pwait, [3, 1, 8, for_ever], false),
+            #[cfg(target_arch = "x86_64")]
             (libc::SYS_epoll_wait, [3, 1, 8, 0], false),
+            (libc::SYS_ppoll, [1, 1, 1, 0], true),
+            (libc::SYS_ppoll, [1, 1, 0, 1], false),
+            #[cfg(target_arch = "x86_64")]
             (libc::SYS_poll, [1, 1, 100, 0], true),
+            #[cfg(target_arch = "x86_64")]
             (libc::SYS_poll, [1, 1, 0, 100], false),
+            #[cfg(target_arch = "x86_64")]
             (libc::SYS_poll, [1, 1, for_ever, 100], false),
             (libc::SYS_setsockopt, [3, socket, libc::SO_SNDTIMEO as u64, 1], true),
             (libc::SYS_setsockopt, [3, socket, libc::SO_REUSEADDR as u64, 1], false),

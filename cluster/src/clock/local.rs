@@ -6,7 +6,8 @@ use std::io;
 use std::sync::Arc;
 use std::time::Instant;
 
-use super::page::{BYTES, CLOCKS, ClockPage};
+use super::code::ROOM;
+use super::page::{CLOCKS, ClockPage};
 use super::{code, node::NodeClock};
 
 type Gettime = extern "C" fn(libc::clockid_t, *mut libc::timespec) -> libc::c_int;
@@ -22,20 +23,20 @@ impl Local {
     fn new(page: &Arc<ClockPage>, original: Gettime) -> io::Result<Self> {
         let writable = libc::PROT_READ | libc::PROT_WRITE;
         let private = libc::MAP_PRIVATE | libc::MAP_ANONYMOUS;
-        // SAFETY: the mappings are new, but for the control page, which replaces the second half of the first one; the
+        // SAFETY: the mappings are new, but for the control page, which replaces a page in the second half of the first one; the
         // code fits a page (a test says so).
         unsafe {
-            let memory = libc::mmap(std::ptr::null_mut(), 2 * BYTES, writable, private, -1, 0).cast::<u8>();
+            let memory = libc::mmap(std::ptr::null_mut(), 2 * ROOM, writable, private, -1, 0).cast::<u8>();
             if memory.cast() == libc::MAP_FAILED {
                 return Err(io::Error::last_os_error());
             }
             let local = Self { memory, _page: Arc::clone(page) };
-            if libc::shmat(page.segment(), memory.add(BYTES).cast(), libc::SHM_REMAP) as isize == -1 {
+            if libc::shmat(page.segment(), memory.add(ROOM).cast(), libc::SHM_REMAP) as isize == -1 {
                 return Err(io::Error::last_os_error());
             }
             std::ptr::copy_nonoverlapping(code::bytes().as_ptr(), memory, code::bytes().len());
             memory.cast::<Gettime>().write(original);
-            if libc::mprotect(memory.cast(), BYTES, libc::PROT_READ | libc::PROT_EXEC) != 0 {
+            if libc::mprotect(memory.cast(), ROOM, libc::PROT_READ | libc::PROT_EXEC) != 0 {
                 return Err(io::Error::last_os_error());
             }
             Ok(local)
@@ -55,7 +56,7 @@ impl Local {
 impl Drop for Local {
     fn drop(&mut self) {
         // SAFETY: both mappings were made by `new`.
-        unsafe { libc::munmap(self.memory.cast(), 2 * BYTES) };
+        unsafe { libc::munmap(self.memory.cast(), 2 * ROOM) };
     }
 }
 

@@ -8,52 +8,30 @@
 //! whose programs could not all be given clocks is never reported as having them.
 //!
 //! Not covered: the clocks of CPU time and the processor's own counter, which are not changed; 32-bit
-//! programs; faults in the times of files; TCP's timers; other architectures than x86-64. Reference: vdso(7),
+//! programs; faults in the times of files; TCP's timers. Reference: vdso(7),
 //! ptrace(2), time_namespaces(7) for what the kernel itself can and cannot do.
 //!
 //! A seccomp filter hands the tracer the calls that read a clock, and the sleeps, timers and timeouts that it scales.
 
-#[cfg(target_arch = "x86_64")]
 mod code;
-#[cfg(target_arch = "x86_64")]
 mod duties;
-#[cfg(target_arch = "x86_64")]
 mod filter;
-#[cfg(target_arch = "x86_64")]
 mod local;
-#[cfg(target_arch = "x86_64")]
 mod node;
-#[cfg(target_arch = "x86_64")]
 mod page;
-#[cfg(target_arch = "x86_64")]
 mod patch;
-#[cfg(target_arch = "x86_64")]
 mod readings;
-#[cfg(target_arch = "x86_64")]
 mod results;
-#[cfg(target_arch = "x86_64")]
 mod times;
-#[cfg(target_arch = "x86_64")]
 mod unscaled;
-#[cfg(target_arch = "x86_64")]
 mod vdso;
-#[cfg(target_arch = "x86_64")]
 mod waits;
-
-#[cfg(not(target_arch = "x86_64"))]
-mod absent;
-#[cfg(not(target_arch = "x86_64"))]
-use absent as node;
 
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
-#[cfg(target_arch = "x86_64")]
 pub use local::reading_cost_ns;
-#[cfg(not(target_arch = "x86_64"))]
-pub use node::reading_cost_ns;
-
 pub use node::NodeClock;
 
 /// How CLOCK_MONOTONIC_RAW goes in a faster run. No fault moves it, as NTP does not.

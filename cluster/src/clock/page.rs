@@ -7,7 +7,7 @@
 //! kernel's vDSO data page.
 
 use std::io;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicU64, Ordering, fence};
 
 /// The clocks that have a record of their own, in the order of the records. The coarse clocks share those of the fine ones.
 pub(super) const CLOCKS: [libc::clockid_t; 5] = [
@@ -29,7 +29,7 @@ pub(super) const SECOND: u64 = 1_000_000_000;
 /// A speed of 1 in the page: 32 bits before and 32 after the point.
 pub(super) const SPEED_ONE: u64 = 1 << 32;
 
-/// The page's layout in bytes; `code.rs` has the same numbers.
+/// The page's layout in bytes; the files of `code` have the same numbers.
 const RECORDS: usize = 64;
 const SLOT: usize = 512;
 const RUN_SPEED: usize = 16;
@@ -40,7 +40,7 @@ const TRACER: usize = 2048 + 64;
 pub(super) const SIGNATURE: [u8; 8] = *b"rcclocks";
 pub(super) const SIGNATURE_AT: usize = 8;
 /// The size of the page.
-pub(super) const BYTES: usize = 4096;
+const BYTES: usize = 4096;
 
 /// The parameters of one clock. All times are in nanoseconds of the kernel's clock with the same id.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -199,6 +199,8 @@ impl ClockPage {
     /// Makes these records the current ones and returns the number of the new version.
     pub(super) fn publish(&self, records: &[ClockRecord; CLOCKS.len()]) -> u64 {
         let version = self.word(0).load(Ordering::Relaxed) + 1;
+        // A slow reader of this slot that sees one of the new words must also see that its version is out of date.
+        fence(Ordering::Release);
         for (clock, record) in records.iter().enumerate() {
             for (index, word) in record.words().into_iter().enumerate() {
                 self.word(record_at(version, clock) + 8 * index).store(word, Ordering::Relaxed);

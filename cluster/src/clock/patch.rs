@@ -1,13 +1,15 @@
 //! Giving one program clocks of its own, at the moment when it has been loaded and has not executed anything yet.
 //!
-//! Invariant: the registers and the memory of the program are as the kernel made them, but for two new pages (code, and
+//! Invariant: the registers and the memory of the program are as the kernel made them, but for the new pages (code, and
 //! the control page after it) and the symbol table of its private copy of the vDSO. Runs in the tracer, which was forked
 //! from a process with threads: it allocates nothing and takes no lock.
 //! Reference: ptrace(2), vdso(7).
 
-use super::page::{BYTES, SIGNATURE, SIGNATURE_AT};
+use super::code::ROOM;
+use super::page::{SIGNATURE, SIGNATURE_AT};
 use super::vdso::Vdso;
-use crate::tracer::calls::{SYSCALL_STOP, errno, read_file, registers, trace};
+use crate::tracer::calls::{SYSCALL_STOP, errno, read_file, trace};
+use crate::tracer::registers::{NO_CALL, Registers, SYSCALL_STEP};
 
 /// The data that a tracer gets before it is forked.
 pub(super) struct PatchData {
@@ -91,17 +93,22 @@ struct Stopped {
 impl Stopped {
     /// From the exec event to the end of the system call: before that the kernel would overwrite a register.
     fn leave_execve(&mut self) -> Outcome<()> {
+        self.resume_until(libc::PTRACE_SYSCALL.into(), SYSCALL_STOP, PatchStep::Exec)
+    }
+
+    /// Resumes the program with this request until it reaches this stop.
+    fn resume_until(&mut self, request: i64, stop: i32, step: PatchStep) -> Outcome<()> {
         loop {
-            trace(libc::PTRACE_SYSCALL, self.pid, 0, 0).map_err(|()| last(PatchStep::Exec))?;
+            trace(request, self.pid, 0, 0).map_err(|()| last(step))?;
             match self.stop()? {
-                SYSCALL_STOP => return Ok(()),
+                reached if reached == stop => return Ok(()),
                 signal => self.hold(signal),
             }
         }
     }
 
-    fn saved_registers(&self) -> Outcome<libc::user_regs_struct> {
-        registers(self.pid).map_err(|()| last(PatchStep::Exec))
+    fn saved_registers(&self) -> Outcome<Registers> {
+        Registers::of(self.pid).map_err(|()| last(PatchStep::Exec))
     }
 
     fn change(&mut self, data: &PatchData) -> Outcome<()> {
@@ -120,9 +127,9 @@ impl Stopped {
             self,
             PatchStep::Map,
             libc::SYS_mmap,
-            [0, 2 * BYTES as u64, writable as u64, private as u64, NO_FD, 0],
+            [0, 2 * ROOM as u64, writable as u64, private as u64, NO_FD, 0],
         )?;
-        let page = code + BYTES as u64;
+        let page = code + ROOM as u64;
         let attach = [data.segment as u64, page, libc::SHM_REMAP as u64, 0, 0, 0];
         call(self, PatchStep::Page, libc::SYS_shmat, attach)?;
         let mut signature = [0; SIGNATURE.len()];
@@ -135,7 +142,7 @@ impl Stopped {
             return Err(PatchError::Step(PatchStep::Code, libc::EFAULT));
         }
         let executable = (libc::PROT_READ | libc::PROT_EXEC) as u64;
-        call(self, PatchStep::Code, libc::SYS_mprotect, [code, BYTES as u64, executable, 0, 0, 0])?;
+        call(self, PatchStep::Code, libc::SYS_mprotect, [code, ROOM as u64, executable, 0, 0, 0])?;
         for (value, entry) in &data.vdso.symbols {
             let bias = self.base.wrapping_sub(data.vdso.linked_at);
             let replaced = code.wrapping_add(*entry as u64).wrapping_sub(bias);
@@ -145,25 +152,18 @@ impl Stopped {
         Ok(())
     }
 
-    /// Has the program make a system call, at this `syscall` instruction.
+    /// Has the program make a system call, at this system call instruction.
     fn call(&mut self, at: u64, step: PatchStep, number: libc::c_long, arguments: [u64; 6]) -> Outcome<u64> {
         let pid = self.pid;
-        let mut registers = registers(pid).map_err(|()| last(step))?;
-        let [a, b, c, d, e, f] = arguments;
-        registers.rip = at;
-        registers.rax = number as u64;
-        registers.orig_rax = u64::MAX;
-        (registers.rdi, registers.rsi, registers.rdx) = (a, b, c);
-        (registers.r10, registers.r8, registers.r9) = (d, e, f);
+        let mut registers = Registers::of(pid).map_err(|()| last(step))?;
+        registers.jump_to_call(at, number);
+        registers.set_number(NO_CALL);
+        registers.set_arguments(arguments);
         set_registers(pid, &registers)?;
-        loop {
-            trace(libc::PTRACE_SINGLESTEP, pid, 0, 0).map_err(|()| last(step))?;
-            match self.stop()? {
-                libc::SIGTRAP => break,
-                signal => self.hold(signal),
-            }
+        for stop in SYSCALL_STEP.stops {
+            self.resume_until(SYSCALL_STEP.request, *stop, step)?;
         }
-        let result = self::registers(pid).map_err(|()| last(step))?.rax as i64;
+        let result = Registers::of(pid).map_err(|()| last(step))?.result();
         if (-4095..0).contains(&result) {
             Err(PatchError::Step(step, -result as i32))
         } else {
@@ -215,9 +215,8 @@ fn self_syscall(base: u64, data: &PatchData) -> u64 {
 
 const NO_FD: u64 = u64::MAX;
 
-pub(super) fn set_registers(pid: i32, registers: &libc::user_regs_struct) -> Outcome<()> {
-    trace(libc::PTRACE_SETREGS, pid, 0, std::ptr::from_ref(registers) as u64)
-        .map_err(|()| last(PatchStep::Exec))
+fn set_registers(pid: i32, registers: &Registers) -> Outcome<()> {
+    registers.store(pid).map_err(|()| last(PatchStep::Exec))
 }
 
 /// Reads memory of a process; false if not all of it is there.

@@ -4,23 +4,24 @@
 //! as it does on some clock sources, gets the real time, which that code then moves; allocates nothing.
 
 use super::page::{ClockPage, SECOND};
-use super::patch::{set_registers, vdso_address, write};
+use super::patch::{vdso_address, write};
 use super::vdso::Vdso;
+use crate::tracer::registers::{NO_CALL, Registers};
 
 /// Answers the call, if it reads a clock of the node. The kernel then skips it.
-pub(super) fn answer(
-    thread: i32,
-    call: &libc::user_regs_struct,
-    vdso: &Vdso,
-    page: &ClockPage,
-) -> Option<()> {
-    let number = call.orig_rax as libc::c_long;
+pub(super) fn answer(thread: i32, call: &Registers, vdso: &Vdso, page: &ClockPage) -> Option<()> {
+    let number = call.number();
+    let [first, second, ..] = call.arguments();
     let clock = match number {
-        libc::SYS_clock_gettime => call.rdi as libc::clockid_t,
-        libc::SYS_gettimeofday | libc::SYS_time => libc::CLOCK_REALTIME,
+        libc::SYS_clock_gettime => first as libc::clockid_t,
+        libc::SYS_gettimeofday => libc::CLOCK_REALTIME,
+        #[cfg(target_arch = "x86_64")]
+        libc::SYS_time => libc::CLOCK_REALTIME,
         _ => return None,
     };
-    if vdso_address(thread).is_some_and(|start| (start..start + vdso.bytes).contains(&call.rip)) {
+    if vdso_address(thread)
+        .is_some_and(|start| (start..start + vdso.bytes).contains(&call.instruction_pointer()))
+    {
         return None;
     }
     let shown = page.read(clock)?;
@@ -28,15 +29,18 @@ pub(super) fn answer(
     let nanos = shown % SECOND;
     let put = |address: u64, words: &[[u8; 8]]| write(thread, address, words.as_flattened());
     let (is_written, result) = match number {
-        libc::SYS_clock_gettime => (put(call.rsi, &[seconds, nanos].map(u64::to_le_bytes)), 0),
+        libc::SYS_clock_gettime => (put(second, &[seconds, nanos].map(u64::to_le_bytes)), 0),
         libc::SYS_gettimeofday => {
-            let time = call.rdi == 0 || put(call.rdi, &[seconds, nanos / 1000].map(u64::to_le_bytes));
+            let time = first == 0 || put(first, &[seconds, nanos / 1000].map(u64::to_le_bytes));
             // The kernel's time zone, which nobody sets.
-            (time && (call.rsi == 0 || put(call.rsi, &[[0; 8]])), 0)
+            (time && (second == 0 || put(second, &[[0; 8]])), 0)
         }
-        _ => (call.rdi == 0 || put(call.rdi, &[seconds.to_le_bytes()]), seconds),
+        _ => (first == 0 || put(first, &[seconds.to_le_bytes()]), seconds),
     };
     // A wrong address gets its error from the kernel.
     is_written.then_some(())?;
-    set_registers(thread, &libc::user_regs_struct { orig_rax: u64::MAX, rax: result, ..*call }).ok()
+    let mut skipped = *call;
+    skipped.set_number(NO_CALL);
+    skipped.set_result(result as i64);
+    skipped.store(thread).ok()
 }

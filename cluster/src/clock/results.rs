@@ -7,10 +7,10 @@
 use std::mem::offset_of;
 
 use super::page::{ClockPage, MONOTONIC, SECOND};
-use super::patch::{read, set_registers, write};
+use super::patch::{read, write};
 use super::times::{Unit, is_real_time_timer};
 use super::waits::{decode, encode, load, unscaled};
-use crate::tracer::calls::registers;
+use crate::tracer::registers::Registers;
 
 /// `times` counts hundredths of a second.
 const TICK_NS: u64 = 10_000_000;
@@ -18,8 +18,8 @@ const TICK_NS: u64 = 10_000_000;
 const STATX_TIMES: u64 = 64;
 
 /// Whether this call needs [`translate`] when it returns.
-pub(super) fn has_time(call: &libc::user_regs_struct, page: &ClockPage) -> bool {
-    match call.orig_rax as libc::c_long {
+pub(super) fn has_time(call: &Registers, page: &ClockPage) -> bool {
+    match call.number() {
         // Its origin is arbitrary, so it must not change when a fault begins.
         libc::SYS_times => true,
         libc::SYS_sysinfo
@@ -28,42 +28,44 @@ pub(super) fn has_time(call: &libc::user_regs_struct, page: &ClockPage) -> bool 
         | libc::SYS_getitimer
         | libc::SYS_timer_gettime
         | libc::SYS_timerfd_gettime
-        | libc::SYS_stat
-        | libc::SYS_lstat
         | libc::SYS_fstat
         | libc::SYS_newfstatat
         | libc::SYS_statx => !page.is_true(),
+        #[cfg(target_arch = "x86_64")]
+        libc::SYS_stat | libc::SYS_lstat => !page.is_true(),
         _ => false,
     }
 }
 
 /// Translates the result of the call from which a thread has just returned.
 pub(super) fn translate(thread: i32, page: &ClockPage) -> Option<()> {
-    let call = registers(thread).ok()?;
-    if (call.rax as i64) < 0 {
+    let mut call = Registers::of(thread).ok()?;
+    if call.result() < 0 {
         return None;
     }
+    let first = || call.first_argument_after_call(thread);
+    let [_, second, third, _, fifth, _] = call.arguments();
     let stat_times = offset_of!(libc::stat, st_atime) as u64;
-    match call.orig_rax as libc::c_long {
+    match call.number() {
         libc::SYS_times => {
-            let rax = page.read(libc::CLOCK_MONOTONIC)? / TICK_NS;
-            set_registers(thread, &libc::user_regs_struct { rax, ..call }).ok()
+            call.set_result((page.read(libc::CLOCK_MONOTONIC)? / TICK_NS) as i64);
+            call.store(thread).ok()
         }
         libc::SYS_sysinfo => {
             let uptime = page.read(libc::CLOCK_BOOTTIME)?.div_ceil(SECOND);
-            write(thread, call.rdi + offset_of!(libc::sysinfo, uptime) as u64, &uptime.to_le_bytes())
+            write(thread, first()? + offset_of!(libc::sysinfo, uptime) as u64, &uptime.to_le_bytes())
                 .then_some(())
         }
-        libc::SYS_adjtimex => time_of_day(thread, call.rdi, page),
-        libc::SYS_clock_adjtime => time_of_day(thread, call.rsi, page),
-        libc::SYS_getitimer => time_left(thread, call.rsi, Unit::Micros, page),
-        libc::SYS_timer_gettime if !is_real_time_timer(thread, call.rdi as i32, page) => None,
-        libc::SYS_timer_gettime | libc::SYS_timerfd_gettime => time_left(thread, call.rsi, Unit::Nanos, page),
-        libc::SYS_stat | libc::SYS_lstat | libc::SYS_fstat => {
-            file_times::<3>(thread, call.rsi + stat_times, page)
-        }
-        libc::SYS_newfstatat => file_times::<3>(thread, call.rdx + stat_times, page),
-        libc::SYS_statx => file_times::<4>(thread, call.r8 + STATX_TIMES, page),
+        libc::SYS_adjtimex => time_of_day(thread, first()?, page),
+        libc::SYS_clock_adjtime => time_of_day(thread, second, page),
+        libc::SYS_getitimer => time_left(thread, second, Unit::Micros, page),
+        libc::SYS_timer_gettime if !is_real_time_timer(thread, first()? as i32, page) => None,
+        libc::SYS_timer_gettime | libc::SYS_timerfd_gettime => time_left(thread, second, Unit::Nanos, page),
+        #[cfg(target_arch = "x86_64")]
+        libc::SYS_stat | libc::SYS_lstat => file_times::<3>(thread, second + stat_times, page),
+        libc::SYS_fstat => file_times::<3>(thread, second + stat_times, page),
+        libc::SYS_newfstatat => file_times::<3>(thread, third + stat_times, page),
+        libc::SYS_statx => file_times::<4>(thread, fifth + STATX_TIMES, page),
         _ => None,
     }
 }

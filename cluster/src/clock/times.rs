@@ -8,8 +8,9 @@
 use super::page::{CLOCKS, ClockPage, MONOTONIC, WALL};
 use super::unscaled::{self, Unscaled};
 use crate::tracer::calls::read_file;
+use crate::tracer::registers::{Argument, Registers};
 
-pub(super) const SYS_IO_PGETEVENTS: libc::c_long = 333;
+pub(super) const SYS_IO_PGETEVENTS: libc::c_long = if cfg!(target_arch = "x86_64") { 333 } else { 292 };
 pub(super) const SYS_FUTEX_WAIT: libc::c_long = 455;
 /// The operations of `futex` that take a time.
 pub(super) const TIMED_FUTEXES: [i32; 5] = [
@@ -41,6 +42,7 @@ pub(super) enum Time {
     /// A length in a timeval that holds for all later calls on a socket.
     SocketTimeout,
     /// A length in seconds, in the register itself.
+    #[cfg_attr(not(target_arch = "x86_64"), expect(dead_code))]
     Alarm,
     /// A `struct io_uring_getevents_arg`, which points to a length.
     RingWait,
@@ -61,72 +63,51 @@ pub(super) enum Unit {
     Micros = 1000,
 }
 
-/// The register that holds a time or points to it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Argument {
-    Rdi,
-    Rsi,
-    Rdx,
-    R10,
-    R8,
-}
-
-impl Argument {
-    pub(super) fn of(self, call: &mut libc::user_regs_struct) -> &mut u64 {
-        match self {
-            Argument::Rdi => &mut call.rdi,
-            Argument::Rsi => &mut call.rsi,
-            Argument::Rdx => &mut call.rdx,
-            Argument::R10 => &mut call.r10,
-            Argument::R8 => &mut call.r8,
-        }
-    }
-}
-
-pub(super) fn time_of(
-    thread: i32,
-    call: &libc::user_regs_struct,
-    page: &ClockPage,
-) -> Option<(Time, Argument)> {
+/// The time of a call, and the argument that holds it or points to it.
+pub(super) fn time_of(thread: i32, call: &Registers, page: &ClockPage) -> Option<(Time, Argument)> {
+    let [first, second, third, fourth, fifth, sixth] = call.arguments();
     let length = Time::Spec(Until::Length(MONOTONIC));
     let instant = |clock: u64| Some(Time::Spec(Until::Instant(record_of(clock as libc::clockid_t)?)));
-    let timer = |clock| Some((Time::Timer(until(clock, call.rsi)?, Unit::Nanos), Argument::Rdx));
-    Some(match call.orig_rax as libc::c_long {
-        libc::SYS_futex => (Time::Spec(futex_until(call.rsi as i32)), Argument::R10),
-        libc::SYS_futex_waitv => (instant(call.r8)?, Argument::R10),
-        SYS_FUTEX_WAIT => (instant(call.r9)?, Argument::R8),
+    let timer = |clock| Some((Time::Timer(until(clock, second)?, Unit::Nanos), Argument::Third));
+    Some(match call.number() {
+        libc::SYS_futex => (Time::Spec(futex_until(second as i32)), Argument::Fourth),
+        libc::SYS_futex_waitv => (instant(fifth)?, Argument::Fourth),
+        SYS_FUTEX_WAIT => (instant(sixth)?, Argument::Fifth),
         libc::SYS_mq_timedsend | libc::SYS_mq_timedreceive => {
-            (Time::Spec(Until::Instant(WALL)), Argument::R8)
+            (Time::Spec(Until::Instant(WALL)), Argument::Fifth)
         }
-        libc::SYS_epoll_wait | libc::SYS_epoll_pwait => (Time::Millis, Argument::R10),
-        libc::SYS_poll => (Time::Millis, Argument::Rdx),
-        libc::SYS_nanosleep => (Time::Sleep(MONOTONIC, call.rsi), Argument::Rdi),
-        libc::SYS_clock_nanosleep => match until(call.rdi as libc::clockid_t, call.rsi)? {
-            Until::Length(clock) => (Time::Sleep(clock, call.r10), Argument::Rdx),
-            instant => (Time::Spec(instant), Argument::Rdx),
+        libc::SYS_epoll_pwait => (Time::Millis, Argument::Fourth),
+        #[cfg(target_arch = "x86_64")]
+        libc::SYS_epoll_wait => (Time::Millis, Argument::Fourth),
+        #[cfg(target_arch = "x86_64")]
+        libc::SYS_poll => (Time::Millis, Argument::Third),
+        libc::SYS_nanosleep => (Time::Sleep(MONOTONIC, second), Argument::First),
+        libc::SYS_clock_nanosleep => match until(first as libc::clockid_t, second)? {
+            Until::Length(clock) => (Time::Sleep(clock, fourth), Argument::Third),
+            instant => (Time::Spec(instant), Argument::Third),
         },
-        libc::SYS_rt_sigtimedwait => (length, Argument::Rdx),
-        libc::SYS_epoll_pwait2 | libc::SYS_semtimedop => (length, Argument::R10),
-        libc::SYS_io_getevents | SYS_IO_PGETEVENTS => (length, Argument::R8),
-        libc::SYS_ppoll => (Time::Countdown(Unit::Nanos), Argument::Rdx),
-        libc::SYS_pselect6 | libc::SYS_recvmmsg => (Time::Countdown(Unit::Nanos), Argument::R8),
-        libc::SYS_select => (Time::Countdown(Unit::Micros), Argument::R8),
-        libc::SYS_timerfd_settime => timer(descriptor_clock(thread, call.rdi as i32)?)?,
-        libc::SYS_timer_settime if !page.is_true() => {
-            timer(posix_timer_clock(thread, call.rdi as i32, page)?)?
-        }
-        libc::SYS_setitimer => (Time::Timer(Until::Length(MONOTONIC), Unit::Micros), Argument::Rsi),
-        libc::SYS_alarm => (Time::Alarm, Argument::Rdi),
-        libc::SYS_setsockopt if SOCKET_TIMEOUTS.contains(&(call.rdx as i32)) => {
-            (Time::SocketTimeout, Argument::R10)
+        libc::SYS_rt_sigtimedwait => (length, Argument::Third),
+        libc::SYS_epoll_pwait2 | libc::SYS_semtimedop => (length, Argument::Fourth),
+        libc::SYS_io_getevents | SYS_IO_PGETEVENTS => (length, Argument::Fifth),
+        libc::SYS_ppoll => (Time::Countdown(Unit::Nanos), Argument::Third),
+        libc::SYS_pselect6 | libc::SYS_recvmmsg => (Time::Countdown(Unit::Nanos), Argument::Fifth),
+        #[cfg(target_arch = "x86_64")]
+        libc::SYS_select => (Time::Countdown(Unit::Micros), Argument::Fifth),
+        libc::SYS_timerfd_settime => timer(descriptor_clock(thread, first as i32)?)?,
+        libc::SYS_timer_settime if !page.is_true() => timer(posix_timer_clock(thread, first as i32, page)?)?,
+        libc::SYS_setitimer => (Time::Timer(Until::Length(MONOTONIC), Unit::Micros), Argument::Second),
+        #[cfg(target_arch = "x86_64")]
+        libc::SYS_alarm => (Time::Alarm, Argument::First),
+        libc::SYS_setsockopt if SOCKET_TIMEOUTS.contains(&(third as i32)) => {
+            (Time::SocketTimeout, Argument::Fourth)
         }
         libc::SYS_setsockopt => {
             unscaled::look_at_timestamps(thread, call, page);
             return None;
         }
-        libc::SYS_utimensat => (Time::FileTimes, Argument::Rdx),
+        libc::SYS_utimensat => (Time::FileTimes, Argument::Third),
         libc::SYS_io_uring_enter if unscaled::look_at_entry(thread, call, page) => {
-            (Time::RingWait, Argument::R8)
+            (Time::RingWait, Argument::Fifth)
         }
         libc::SYS_io_uring_setup => {
             unscaled::look_at_setup(thread, call, page);

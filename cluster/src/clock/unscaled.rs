@@ -11,6 +11,7 @@ use std::sync::atomic::Ordering;
 use super::page::{BOOT, ClockPage, MONOTONIC, TracerCounter, WALL};
 use super::patch::read;
 use crate::tracer::calls::read_file;
+use crate::tracer::registers::Registers;
 
 const SETUP_SQPOLL: u32 = 1 << 1;
 const ENTER_EXT_ARG: u64 = 1 << 3;
@@ -55,32 +56,33 @@ impl Unscaled {
 }
 
 /// A ring with a thread of its own in the kernel takes its entries without a system call.
-pub(super) fn look_at_setup(thread: i32, call: &libc::user_regs_struct, page: &ClockPage) {
+pub(super) fn look_at_setup(thread: i32, call: &Registers, page: &ClockPage) {
+    let [_, parameters, ..] = call.arguments();
     let mut flags = [0; 4];
-    let is_read = page.is_sped_up() && read(thread, call.rsi.wrapping_add(8), &mut flags);
+    let is_read = page.is_sped_up() && read(thread, parameters.wrapping_add(8), &mut flags);
     if is_read && u32::from_le_bytes(flags) & SETUP_SQPOLL != 0 {
         Unscaled::HiddenRing.note(page);
     }
 }
 
 /// Notes a call of `setsockopt` that switches the timestamps of packets on.
-pub(super) fn look_at_timestamps(thread: i32, call: &libc::user_regs_struct, page: &ClockPage) {
+pub(super) fn look_at_timestamps(thread: i32, call: &Registers, page: &ClockPage) {
+    let [_, _, _, address, ..] = call.arguments();
     let mut value = [0; 4];
-    if page.is_sped_up() && read(thread, call.r10, &mut value) && value != [0; 4] {
+    if page.is_sped_up() && read(thread, address, &mut value) && value != [0; 4] {
         Unscaled::SocketTimestamps.note(page);
     }
 }
 
 /// Notes the timeouts of a call of `io_uring_enter`. True if the call itself waits for a length that can be translated.
-pub(super) fn look_at_entry(thread: i32, call: &libc::user_regs_struct, page: &ClockPage) -> bool {
+pub(super) fn look_at_entry(thread: i32, call: &Registers, page: &ClockPage) -> bool {
     if page.is_true() {
         return false;
     }
-    let submits = call.rsi as u32 > 0;
-    let flags = call.r10;
-    if submits {
+    let [ring, submitted, _, flags, ..] = call.arguments();
+    if submitted as u32 > 0 {
         let mut text = [0; 64 << 10];
-        let shown = read_file(format_args!("/proc/{thread}/fdinfo/{}", call.rdi as i32), &mut text);
+        let shown = read_file(format_args!("/proc/{thread}/fdinfo/{}", ring as i32), &mut text);
         let shown = if flags & ENTER_REGISTERED_RING == 0 { shown.and_then(timeouts) } else { None };
         match shown.map(|mut timeouts| timeouts.any(|flags| is_wrong(flags, page))) {
             Some(true) => Unscaled::RingTimeout.note(page),

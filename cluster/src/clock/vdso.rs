@@ -4,9 +4,12 @@
 //! compares before anything is changed. Reference: vdso(7), the ELF specification.
 
 use super::code;
+use crate::tracer::registers::SYSCALL_INSTRUCTION;
 
 /// The longest image that is compared.
 const HEAD_BYTES: usize = 512;
+
+const INSTRUCTION_ALIGNMENT: usize = if cfg!(target_arch = "x86_64") { 1 } else { 4 };
 
 /// The required facts about the image. Offsets count from its beginning.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,7 +23,7 @@ pub(super) struct Vdso {
     pub(super) bytes: u64,
     /// The function `clock_gettime`.
     pub(super) clock_gettime: u64,
-    /// A `syscall` instruction.
+    /// A system call instruction.
     pub(super) syscall: u64,
     /// The values of the symbols to change, and the entries of the code that replaces them.
     pub(super) symbols: Vec<(u64, usize)>,
@@ -77,7 +80,8 @@ fn parse(image: &[u8]) -> Option<Vdso> {
         }
         found.push((symbol as u64 + 8, entry));
     }
-    let syscall = image.windows(2).position(|bytes| bytes == [0x0f, 0x05])? as u64;
+    let mut starts = (0..image.len()).step_by(INSTRUCTION_ALIGNMENT);
+    let syscall = starts.find(|at| image[*at..].starts_with(SYSCALL_INSTRUCTION))? as u64;
     let head = image.get(..HEAD_BYTES)?.to_vec();
     Some(Vdso {
         bytes: image.len() as u64,
@@ -115,12 +119,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_own_image_has_all_three_functions() {
+    fn the_own_image_has_all_clock_functions() {
         let vdso = Vdso::own().unwrap();
         let mut entries: Vec<usize> = vdso.symbols.iter().map(|(_, entry)| *entry).collect();
         entries.sort_unstable();
         entries.dedup();
-        assert_eq!(entries.len(), 3, "{vdso:?}");
+        assert_eq!(entries.len(), if cfg!(target_arch = "x86_64") { 3 } else { 2 }, "{vdso:?}");
         assert!(vdso.is_same_image(&vdso.head));
     }
 

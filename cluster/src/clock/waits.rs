@@ -13,15 +13,13 @@
 //! Reference: ptrace(2), restart_syscall(2).
 
 use super::page::{ClockPage, ClockRecord, MONOTONIC, SECOND, SPEED_ONE};
-use super::patch::{read, set_registers, write};
+use super::patch::{read, write};
 use super::times::{Time, Unit, Until, time_of};
-use crate::tracer::calls::registers;
-
-type Registers = libc::user_regs_struct;
+use crate::tracer::registers::{Argument, Registers};
 
 /// The most waits at one time; further ones are left alone.
 const PENDING_MAX: usize = 4096;
-/// The part of a stack that belongs to the function that is running, although it is below the stack pointer.
+/// The part of a stack that belongs to the function that is running, although it is below the stack pointer. Only x86-64 has one.
 const RED_ZONE: u64 = 128;
 /// The room below the red zone for changed times.
 const SCRATCH_BYTES: u64 = 64;
@@ -75,10 +73,13 @@ impl Waits {
         if self.pending.len() == PENDING_MAX {
             return None;
         }
-        let pending = match call.orig_rax as libc::c_long {
+        let pending = match call.number() {
             libc::SYS_restart_syscall => {
                 // A sleep that a handler has ended is never gone on with, so this may be another call.
-                let place = |call: &Registers| (call.rip, call.rsp, call.rdi, call.rsi);
+                let place = |call: &Registers| {
+                    let [first, second, ..] = call.arguments();
+                    (call.instruction_pointer(), call.stack_pointer(), first, second)
+                };
                 interrupted.filter(|sleep| place(&sleep.before) == place(call))?
             }
             _ => change(thread, call, page)?,
@@ -90,22 +91,24 @@ impl Waits {
     /// A call has returned: the registers that the kernel leaves alone are as the program left them.
     pub(super) fn end(&mut self, thread: i32) -> Option<()> {
         let pending = self.take(thread)?;
-        let now = registers(thread).ok()?;
-        let Registers { rdi, rsi, rdx, r10, r8, rsp, .. } = pending.before;
-        let mut restored = Registers { rdi, rsi, rdx, r10, r8, ..now };
+        let mut now = Registers::of(thread).ok()?;
+        let mut result = now.result();
+        let place = scratch(pending.before.stack_pointer());
         match pending.left {
-            Left::Countdown(address, unit) => pending.return_remaining(scratch(rsp), address, unit),
-            Left::Sleep(address) if now.rax as i64 == -ERESTART_RESTARTBLOCK => {
+            Left::Countdown(address, unit) => pending.return_remaining(place, address, unit),
+            Left::Sleep(address) if result == -ERESTART_RESTARTBLOCK => {
                 pending.return_remaining(address, address, Unit::Nanos);
                 self.pending.push(pending);
             }
             Left::Alarm => {
-                let left = load(thread, scratch(rsp) + 48, Unit::Micros).unwrap_or(0);
-                restored.rax = unscaled(left, pending.speed).div_ceil(SECOND);
+                let left = load(thread, place + 48, Unit::Micros).unwrap_or(0);
+                result = unscaled(left, pending.speed).div_ceil(SECOND) as i64;
             }
             Left::NotReturned | Left::Sleep(_) => {}
         }
-        set_registers(thread, &restored).ok()
+        now.set_arguments(pending.before.arguments());
+        now.set_result(result);
+        now.store(thread).ok()
     }
 
     fn take(&mut self, thread: i32) -> Option<Pending> {
@@ -127,13 +130,13 @@ fn change(thread: i32, call: &Registers, page: &ClockPage) -> Option<Pending> {
     let (time, argument) = time_of(thread, call, page)?;
     let speed = page.record(if let Time::Sleep(clock, _) = time { clock } else { MONOTONIC }).speed_after;
     let mut changed = *call;
-    let value = *argument.of(&mut changed);
-    let place = scratch(call.rsp);
+    let value = call.arguments()[argument as usize];
+    let place = scratch(call.stack_pointer());
     let put = |parts: &[[u8; 16]]| write(thread, place, parts.as_flattened()).then_some(place);
     let one = |unit: Unit, change: &dyn Fn(u64) -> Option<u64>| {
         put(&[encode(change(load(thread, value, unit)?)?, unit)])
     };
-    let is_short = |length| call.orig_rax as libc::c_long == libc::SYS_nanosleep && length < SHORT_PAUSE_NS;
+    let is_short = |length| call.number() == libc::SYS_nanosleep && length < SHORT_PAUSE_NS;
     let (new, left) = match time {
         Time::Millis => {
             (scaled(u64::try_from(value as i32).ok()?, speed)?.min(i32::MAX as u64), Left::NotReturned)
@@ -153,13 +156,14 @@ fn change(thread: i32, call: &Registers, page: &ClockPage) -> Option<Pending> {
         Time::Alarm => {
             // Only `setitimer` takes less than a second. It writes the old timer behind the new one.
             let length = scaled(u64::from(value as u32) * SECOND, speed)?;
-            changed.rsi = put(&[[0; 16], encode(length, Unit::Micros)])?;
-            (changed.orig_rax, changed.rdx) = (libc::SYS_setitimer as u64, place + 32);
+            changed.set_number(libc::SYS_setitimer);
+            changed.set_argument(Argument::Second, put(&[[0; 16], encode(length, Unit::Micros)])?);
+            changed.set_argument(Argument::Third, place + 32);
             (libc::ITIMER_REAL as u64, Left::Alarm)
         }
     };
-    *argument.of(&mut changed) = new;
-    set_registers(thread, &changed).ok()?;
+    changed.set_argument(argument, new);
+    changed.store(thread).ok()?;
     Some(Pending { thread, before: *call, left, speed })
 }
 

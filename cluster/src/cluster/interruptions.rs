@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Cluster;
 use super::node::NodeHost;
+use crate::tracer::RESTARTS_CALLS;
 use stores::system::NodeId;
 
 /// A node whose calls on files can fail with EINTR because of the harness.
@@ -14,29 +15,35 @@ pub struct InterruptibleNode {
     pub node: NodeId,
     /// Whether it has logged that error, and no node has crashed without doing so.
     pub has_logged_eintr: bool,
+    /// Whether it ran on ARM64, where the tracer cannot restart a call.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_on_arm64: bool,
 }
 
 impl std::fmt::Display for InterruptibleNode {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let node = self.node;
+        let (how, remedy) = match self.is_on_arm64 {
+            true => ("on ARM64", "run on x86-64, or install the store's signal handlers with SA_RESTART"),
+            false => (
+                "without the tracer",
+                "allow ptrace, and run without a debugger, a leak sanitizer or RAFTCHECK_TRACER=off",
+            ),
+        };
         match self.has_logged_eintr {
-            true => write!(
-                f,
-                "{node} has logged EINTR, and a node crashed or stopped serving. It ran without the tracer"
-            )?,
-            false => write!(f, "{node} ran without the tracer")?,
+            true => {
+                write!(f, "{node} has logged EINTR, and a node crashed or stopped serving. It ran {how}")?
+            }
+            false => write!(f, "{node} ran {how}")?,
         }
-        f.write_str(
-            ", so raftcheck may have made a call on a file fail with EINTR. To rule that out, allow ptrace, and run without \
-             a debugger, a leak sanitizer or RAFTCHECK_TRACER=off",
-        )
+        write!(f, ", so raftcheck may have made a call on a file fail with EINTR. To rule that out, {remedy}")
     }
 }
 
 impl NodeHost {
     fn is_interruptible(&self) -> bool {
         let is_intercepted = self.lock().as_ref().is_some_and(|process| process.is_intercepted());
-        is_intercepted && !self.was_always_traced()
+        is_intercepted && !(RESTARTS_CALLS && self.was_always_traced())
     }
 
     fn has_logged_eintr(&self) -> bool {
@@ -59,6 +66,6 @@ impl Cluster {
                 Some(crashed) => (crashed.is_interruptible().then_some(crashed)?, false),
                 None => (logging.first().copied().or_else(|| interruptible().next())?, !logging.is_empty()),
             };
-        Some(InterruptibleNode { node: node.host(), has_logged_eintr })
+        Some(InterruptibleNode { node: node.host(), has_logged_eintr, is_on_arm64: !RESTARTS_CALLS })
     }
 }

@@ -87,7 +87,7 @@ fn proof(stalling: &Stalling, means: StallMeans, nodes: &[Armed]) -> Result<Stri
     let at_calls = "the tracer sees the system calls";
     match breakpoints {
         _ if names_calls && !means.system_calls => {
-            Err("system calls need the tracer, which needs ptrace and seccomp on x86-64".to_owned())
+            Err("system calls need the tracer, which needs ptrace and seccomp".to_owned())
         }
         0 if stalling.functions().next().is_some() => {
             Err("no breakpoint could be set in these functions".to_owned())

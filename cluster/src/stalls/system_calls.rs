@@ -10,6 +10,7 @@ use std::time::Instant;
 use super::node::NodeStalls;
 use super::schedule::{Arrival, Decision};
 use super::stalling::Stalling;
+use crate::calls::SYS_RENAMEAT;
 use crate::code::SiteKind;
 use crate::seccomp::{ARCHITECTURE, EQUAL, LOAD_ARCHITECTURE, LOAD_CALL, RETURN, jump, op};
 
@@ -26,8 +27,7 @@ const CALLS: &[(&str, libc::c_long)] = &[
     ("fsync", libc::SYS_fsync),
     ("fsync", libc::SYS_fdatasync),
     ("rename", libc::SYS_renameat2),
-    #[cfg(target_arch = "x86_64")]
-    ("rename", libc::SYS_renameat),
+    ("rename", SYS_RENAMEAT),
     #[cfg(target_arch = "x86_64")]
     ("rename", libc::SYS_rename),
 ];

@@ -42,16 +42,6 @@ pub(crate) fn go_on(thread: i32, signal: i32) {
     let _ = trace(libc::PTRACE_CONT, thread, 0, signal as u64);
 }
 
-#[cfg(target_arch = "x86_64")]
-pub(crate) fn registers(pid: i32) -> Result<libc::user_regs_struct, ()> {
-    // SAFETY: all zeroes is a valid value, and the kernel fills in exactly this structure.
-    unsafe {
-        let mut registers: libc::user_regs_struct = std::mem::zeroed();
-        trace_into(libc::PTRACE_GETREGS, pid, 0, &raw mut registers as u64)?;
-        Ok(registers)
-    }
-}
-
 /// Opens a file with a short path.
 pub(crate) fn open(path: fmt::Arguments<'_>) -> Option<File> {
     let mut name = [0u8; 64];

@@ -30,6 +30,7 @@ pub(crate) mod calls;
 mod exits;
 mod exits_only;
 mod follow;
+pub(crate) mod registers;
 mod restart;
 mod shared;
 mod stops;
@@ -47,6 +48,7 @@ pub use exits::ProcessExit;
 use exits_only::ExitsOnly;
 use follow::Follower;
 pub(crate) use follow::{Duties, Tracing};
+pub(crate) use restart::RESTARTS_CALLS;
 pub(crate) use shared::TracerState;
 pub(crate) use stops::{Resume, Stop, Stops, Waited};
 

@@ -4,10 +4,14 @@
 //! which correct programs do not expect. Invariant: a write that may block by itself, such as one to a pipe, is left as it is.
 //! Reference: seccomp_unotify(2), "Interaction with SA_RESTART signal handlers".
 
+/// Whether [`after_signal`] works here. On ARM64, the kernel has taken the result out of the registers before the tracer sees the signal.
+pub(crate) const RESTARTS_CALLS: bool = cfg!(target_arch = "x86_64");
+
 /// Call this while a thread is stopped to get a signal.
 #[cfg(target_arch = "x86_64")]
 pub(super) fn after_signal(thread: i32) {
-    use super::calls::{registers, trace};
+    use super::calls::trace;
+    use super::registers::Registers;
 
     /// The kernel restarts a call after `ERESTARTSYS` only if the handler has `SA_RESTART`, and after
     /// `ERESTARTNOINTR` always. A program never sees either code.
@@ -15,14 +19,14 @@ pub(super) fn after_signal(thread: i32) {
     const ERESTARTNOINTR: i64 = -513;
     const RESULT: usize = std::mem::offset_of!(libc::user_regs_struct, rax);
 
-    let Some(now) = registers(thread).ok().filter(|now| now.rax as i64 == ERESTARTSYS) else { return };
-    let cannot_block = match now.orig_rax as libc::c_long {
+    let Some(now) = Registers::of(thread).ok().filter(|now| now.result() == ERESTARTSYS) else { return };
+    let cannot_block = match now.number() {
         libc::SYS_write
         | libc::SYS_writev
         | libc::SYS_pwrite64
         | libc::SYS_pwritev
         | libc::SYS_pwritev2
-        | libc::SYS_sendfile => never_blocks(thread, now.rdi as i32),
+        | libc::SYS_sendfile => never_blocks(thread, now.arguments()[0] as i32),
         libc::SYS_copy_file_range => true,
         call => crate::calls::is_on_files_only(call),
     };

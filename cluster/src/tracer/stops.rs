@@ -201,7 +201,9 @@ fn breakpoint_address(thread: i32) -> Option<u64> {
         signal
     };
     // The thread stands behind the instruction, which has one byte.
-    super::calls::registers(thread).ok().filter(|_| signal.si_code == libc::SI_KERNEL)?.rip.checked_sub(1)
+    let registers =
+        super::registers::Registers::of(thread).ok().filter(|_| signal.si_code == libc::SI_KERNEL)?;
+    registers.instruction_pointer().checked_sub(1)
 }
 
 #[cfg(target_arch = "x86_64")]

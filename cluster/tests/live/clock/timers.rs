@@ -13,9 +13,13 @@ const TIMER: [timespec; 2] = [ZERO, LENGTH];
 
 type Way = (&'static str, unsafe fn());
 
-pub(crate) const WAYS: [Way; 9] = [
+/// ARM64 has neither `select` nor `alarm`.
+pub(crate) const WAYS: &[Way] = &[
     ("interrupted-nanosleep", interrupted_sleep),
+    ("interrupted-ppoll", interrupted_ppoll),
+    #[cfg(target_arch = "x86_64")]
     ("interrupted-select", interrupted_select),
+    #[cfg(target_arch = "x86_64")]
     ("alarm", alarm),
     ("setitimer", setitimer),
     ("timer_settime", posix_timer),
@@ -23,6 +27,7 @@ pub(crate) const WAYS: [Way; 9] = [
     ("socket", socket_timeout),
     ("semtimedop", semaphore),
     ("clock-by-system-call", clock_by_system_call),
+    ("uptime-of-sysinfo", uptime_of_sysinfo),
 ];
 
 /// Prints how long each way took, by CLOCK_MONOTONIC and by CLOCK_MONOTONIC_RAW. They wait side by side, each in its own process.
@@ -100,6 +105,12 @@ unsafe fn interrupted_sleep() {
     unsafe { interrupted(|left| syscall(libc::SYS_nanosleep, left, left)) }
 }
 
+unsafe fn interrupted_ppoll() {
+    // SAFETY: the time is live.
+    unsafe { interrupted(|left| syscall(libc::SYS_ppoll, null::<u8>(), 0, left, null::<u8>(), 0)) }
+}
+
+#[cfg(target_arch = "x86_64")]
 unsafe fn interrupted_select() {
     // SAFETY: the time is live, and whole seconds are the same in a timeval.
     unsafe {
@@ -107,6 +118,7 @@ unsafe fn interrupted_select() {
     }
 }
 
+#[cfg(target_arch = "x86_64")]
 unsafe fn alarm() {
     // SAFETY: plain system calls.
     unsafe {
@@ -165,4 +177,19 @@ unsafe fn clock_by_system_call() {
         end.tv_sec += LENGTH.tv_sec;
         libc::clock_nanosleep(libc::CLOCK_MONOTONIC, libc::TIMER_ABSTIME, &end, null_mut());
     }
+}
+
+/// The tracer needs the first argument of `sysinfo` after the call, when ARM64 has the result in its place.
+unsafe fn uptime_of_sysinfo() {
+    let uptime = || {
+        // SAFETY: all zeroes is a valid value, and the kernel fills in exactly this structure.
+        unsafe {
+            let mut info: libc::sysinfo = std::mem::zeroed();
+            assert_eq!(libc::sysinfo(&raw mut info), 0);
+            info.uptime
+        }
+    };
+    let before = uptime();
+    std::thread::sleep(LONG_WAIT);
+    assert!(uptime() - before >= LENGTH.tv_sec);
 }

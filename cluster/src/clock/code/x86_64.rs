@@ -1,13 +1,12 @@
-//! The machine code that stands in for the clock functions of the vDSO in a node's process.
-//!
-//! Invariant: it is position independent, touches only its own page, the control page that is mapped right after it and what
-//! the caller hands in, and never makes a system call of its own: the real time comes from the kernel's own
-//! function, whose address is written into the first word of each copy. A reading is a function of the real
-//! time and of one version of the control page ([`super::page`]); where the version changed half-way it is
-//! taken again. Not covered: CPU-time clocks and `clock_getres`, which stay the kernel's. Reference: vdso(7),
-//! System V ABI for AMD64.
+//! The clock functions for x86-64. Reference: System V ABI for AMD64.
 
 use std::arch::global_asm;
+
+/// The distance from the code to the control page, which is one page.
+pub(in crate::clock) const ROOM: usize = 4096;
+
+/// The prefix of the symbols of the vDSO.
+pub(super) const PREFIX: &[u8] = b"__vdso_";
 
 // Registers of the first function: r15 the clock id, r12 the caller's timespec, rsi the real time in
 // nanoseconds, rdi the control page, r14 its version, r13 the record's offset, rcx the record, rbx the time
@@ -37,7 +36,7 @@ global_asm!(
     "    mov r12, rsi",
     // The real time is read between two reads of the version: a thread that was off the processor for longer
     // begins again.
-    "2:  lea rdi, [rip + .Lraftcheck_clock_start + 4096]",
+    "2:  lea rdi, [rip + .Lraftcheck_clock_start + {room}]",
     "    mov r14, qword ptr [rdi]",
     "    mov edi, r15d",
     "    mov rsi, r12",
@@ -55,7 +54,7 @@ global_asm!(
     "    shl r13d, 6",
     "    imul rsi, qword ptr [r12], 1000000000",
     "    add rsi, qword ptr [r12 + 8]",
-    "    lea rdi, [rip + .Lraftcheck_clock_start + 4096]",
+    "    lea rdi, [rip + .Lraftcheck_clock_start + {room}]",
     "    mov ecx, r14d",
     "    and ecx, 1",
     "    shl ecx, 9",
@@ -159,50 +158,5 @@ global_asm!(
     ".hidden raftcheck_clock_end",
     "raftcheck_clock_end:",
     ".popsection",
+    room = const ROOM,
 );
-
-unsafe extern "C" {
-    static raftcheck_clock_code: u8;
-    static raftcheck_clock_gettime: u8;
-    static raftcheck_clock_gettimeofday: u8;
-    static raftcheck_clock_time: u8;
-    static raftcheck_clock_end: u8;
-}
-
-/// The code, with zero in its first word.
-pub(super) fn bytes() -> &'static [u8] {
-    let start = &raw const raftcheck_clock_code;
-    let end = &raw const raftcheck_clock_end;
-    // SAFETY: both are labels of one section of this program that is never written, in this order.
-    unsafe { std::slice::from_raw_parts(start, end as usize - start as usize) }
-}
-
-/// Where in [`bytes`] the function begins that stands in for this symbol of the vDSO.
-pub(super) fn entry(symbol: &[u8]) -> Option<usize> {
-    let label = match symbol.strip_prefix(b"__vdso_").unwrap_or(symbol) {
-        b"clock_gettime" => &raw const raftcheck_clock_gettime,
-        b"gettimeofday" => &raw const raftcheck_clock_gettimeofday,
-        b"time" => &raw const raftcheck_clock_time,
-        _ => return None,
-    };
-    Some(label as usize - &raw const raftcheck_clock_code as usize)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_code_fits_its_page_and_has_three_entries() {
-        assert!(bytes().len() < 2048, "{}", bytes().len());
-        assert_eq!(bytes()[..8], [0; 8]);
-        let entries = ["__vdso_clock_gettime", "clock_gettime", "__vdso_gettimeofday", "time"]
-            .map(|name| entry(name.as_bytes()).unwrap());
-        assert_eq!(entries[0], entries[1]);
-        assert!(entries[1] < entries[2] && entries[2] < entries[3], "{entries:?}");
-        // Each begins with push rbx.
-        assert!(entries.iter().all(|at| bytes()[*at] == 0x53));
-        assert_eq!(entry(b"__vdso_getcpu"), None);
-        assert_eq!(entry(b"__vdso_clock_getres"), None);
-    }
-}
