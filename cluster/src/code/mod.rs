@@ -111,6 +111,8 @@ pub enum NoFunctions {
     Interpreted,
     #[error("is no program for x86-64, or is damaged")]
     OtherProcessor,
+    #[error("is a program for ARM64, and breakpoints work only on x86-64")]
+    Arm64,
     #[error(
         "has no names of functions. Build it without `strip`, `-s` or `strip = true`. A program in Go needs only Go 1.18 or later"
     )]
@@ -138,7 +140,7 @@ impl Program {
         if bytes.starts_with(b"#!") {
             return Err(NoFunctions::Interpreted);
         }
-        let file = elf(bytes).ok_or(NoFunctions::OtherProcessor)?;
+        let file = elf(bytes).ok_or_else(|| why_foreign(bytes))?;
         let text = Text::of(&file);
         let mut symbols = symbols::all(&file, &text);
         let is_stripped = symbols.is_empty();
@@ -353,6 +355,13 @@ fn elf(bytes: &[u8]) -> Option<Elf<'_>> {
     ElfFile64::parse(bytes).ok().filter(|file| file.architecture() == Architecture::X86_64)
 }
 
+fn why_foreign(bytes: &[u8]) -> NoFunctions {
+    match Elf::parse(bytes).map(|file| file.architecture()) {
+        Ok(Architecture::Aarch64) => NoFunctions::Arm64,
+        _ => NoFunctions::OtherProcessor,
+    }
+}
+
 /// The address of the code minus its offset in the file. With lld and mold, the other segments have other differences.
 fn base_of(file: &Elf<'_>) -> u64 {
     let code = file.sections().filter(|section| section.kind() == SectionKind::Text);
@@ -390,9 +399,12 @@ mod tests {
         assert_eq!(Program::read(Path::new("/bin/sh")).unwrap_err(), NoFunctions::Interpreted);
         assert!(matches!(Program::read(Path::new("/dev/zero")), Err(NoFunctions::Unreadable(_))));
         assert_eq!(Program::parse(b"#!/bin/sh\n").unwrap_err(), NoFunctions::Interpreted);
-        let whole = std::fs::read("/proc/self/exe").unwrap();
+        let mut whole = std::fs::read("/proc/self/exe").unwrap();
         for length in [0, 3, 64, 4096, whole.len() / 2] {
             assert!(Program::parse(&whole[..length]).is_err(), "{length}");
         }
+        let machine = std::mem::offset_of!(libc::Elf64_Ehdr, e_machine);
+        whole[machine..][..2].copy_from_slice(&libc::EM_AARCH64.to_le_bytes());
+        assert_eq!(Program::parse(&whole).unwrap_err(), NoFunctions::Arm64);
     }
 }

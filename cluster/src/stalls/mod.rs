@@ -26,3 +26,10 @@ pub(crate) use stalling::Stalling;
 pub use stalling::{Stall, StallMeans};
 pub(crate) use system_calls::filter as call_filter;
 pub use system_calls::{system_call_of, system_calls};
+
+/// Why this host has no breakpoints. `None` if it has them.
+pub const NO_BREAKPOINTS: Option<&str> =
+    if cfg!(target_arch = "x86_64") { None } else { Some("breakpoints work only on x86-64") };
+
+/// The name of the faults that need breakpoints, for the lists of what was not tested.
+pub const FAULTS_IN_FUNCTIONS: &str = "stalls and crashes in functions";

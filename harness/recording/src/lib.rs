@@ -481,6 +481,10 @@ fn cluster_options(plan: &Plan, dir: &RunDir, guests: &GuestArgs) -> Result<Clus
         let why = |why| format!("this host does not let nodes have clocks of their own: {why}");
         NodeClock::trial().map_err(why).map_err(lacks(Lack::Clocks))?;
     }
+    if let Some(why) = cluster::stalls::NO_BREAKPOINTS.filter(|_| plan.names_functions()) {
+        let why = format!("the suite names a function of the store, and {why}. Run it on such a host");
+        return Err(RecordingError::Lacks(Lack::Other, why));
+    }
     if plan.suite.system.network == NetworkKind::Kernel {
         cluster::bridge::trial().map_err(lacks(Lack::Network))?;
     }

@@ -343,9 +343,17 @@ impl Plan {
     /// What the nodes need for stalls, and for the functions that are watched.
     pub fn stall_means(&self) -> StallMeans {
         let means = self.fault_uses().map(|used| nemesis::faults::stall_means(&used.fault, &used.settings));
-        let breakpoints = self.covered_functions.is_some()
-            || moments(&self.suite).iter().any(|moment| moment.function().is_some());
+        let breakpoints = self.covered_functions.is_some() || self.names_functions();
         means.fold(StallMeans { breakpoints, ..StallMeans::default() }, StallMeans::and)
+    }
+
+    /// Whether a fault or a moment names a function. A stall that draws its places can do without breakpoints.
+    pub fn names_functions(&self) -> bool {
+        self.fault_uses().any(|used| {
+            nemesis::faults::stall_means(&used.fault, &used.settings).breakpoints
+                && nemesis::faults::stalled_places(&used.fault, &used.settings)
+                    .is_none_or(|at| !at.is_empty())
+        }) || moments(&self.suite).iter().any(|moment| moment.function().is_some())
     }
 
     /// The disks that the faults need; `None` if a plain directory does.

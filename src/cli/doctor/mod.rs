@@ -14,6 +14,7 @@ use cluster::control::{ClusterControl, Endpoint, Link, LinkRule, NodeSignal, Pro
 use cluster::network::NetworkKind;
 use cluster::programs::Programs;
 use cluster::sandbox::{self, Entered};
+use cluster::stalls::{FAULTS_IN_FUNCTIONS, NO_BREAKPOINTS};
 use report::terminal;
 use serde::{Deserialize, Serialize};
 use stores::registry::{BUNDLED, SystemOptions};
@@ -72,6 +73,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         Ok(diagnoses) => diagnoses,
         Err(error) => vec![Diagnosis::new("sandbox", true, Err(error.to_string()))],
     };
+    diagnoses.extend(NO_BREAKPOINTS.map(without_breakpoints));
     diagnoses.push(Diagnosis::new(HERE, false, fsync(Path::new("."))));
     diagnoses.push(Diagnosis::new("open files", true, open_files()));
     for store in [BUNDLED.name, "etcd"] {
@@ -85,6 +87,14 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     let missing = diagnoses.iter().any(|diagnosis| diagnosis.needed && !diagnosis.works);
     Ok(if missing { Exit::Unavailable } else { Exit::AsExpected })
+}
+
+fn without_breakpoints(why: &str) -> Diagnosis {
+    let detail = format!(
+        "{why}\n`stall-thread` holds threads only at system calls, no fault or moment can name a function, \
+         and a hunt cannot report the coverage of functions"
+    );
+    Diagnosis::new(FAULTS_IN_FUNCTIONS, false, Err(detail))
 }
 
 /// The version of a built-in store on this host, or what the host lacks for it.

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use cluster::stalls::{FAULTS_IN_FUNCTIONS, NO_BREAKPOINTS};
 use judge::{Judged, RuleVerdict, clause};
 use report::gate::GateReport;
 use stores::application::{BACKUPS, RETRIES};
@@ -88,6 +89,9 @@ fn add_functions(report: &mut GateReport, args: &Args, own: &[&LoadedSuite], sto
 fn add_other_faults(report: &mut GateReport, store: &StoreFacts) {
     for faults in ["clock jumps", "slow networks", "slow and failing disks", "damaged data"] {
         report.add_gap(faults, HUNT);
+    }
+    if let Some(why) = NO_BREAKPOINTS {
+        report.add_gap(FAULTS_IN_FUNCTIONS, why);
     }
     if store.orders.contains(&OrderKind::Members) {
         report.add_gap("changes of members", HUNT);

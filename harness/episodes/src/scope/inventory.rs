@@ -118,6 +118,9 @@ impl Scope {
                 add_option("--with stall-thread"),
             );
         }
+        if let Some(why) = cluster::stalls::NO_BREAKPOINTS {
+            self.exclude_faults(&[cluster::stalls::FAULTS_IN_FUNCTIONS], rundir::Lack::Other, why);
+        }
         self.count(Topic::Faults, "upgrade", 0);
         if subject.old_version().is_none() {
             self.leave_out(Topic::Faults, "upgrade", add_option("--upgrade-from PROGRAM"));
