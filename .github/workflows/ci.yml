@@ -1,4 +1,4 @@
-# Every change has to pass .ci/run.
+# Every change has to pass .ci/run, which also checks the workspace for ARM64.
 name: ci
 on:
   push:
