@@ -62,6 +62,7 @@ pub(super) const PAGES: [Page; 4] = [
             ("Output", &["lang", "format", "out", "results", "help"]),
         ],
         examples: "  raftcheck ask three of five servers are down
+  raftcheck ask why do elections never end
   raftcheck ask --store my-kv.yaml what if the leader crashes
   raftcheck ask --store my-kv.yaml --list",
     },
