@@ -44,7 +44,9 @@ impl Store {
         let mut written = suite.clone();
         written.relocate_start_files(START_FILES);
         let text = write::suite(&written, &self.word);
-        let mut suite = Suite { audit: suite.audit.clone(), ..self.read(&text).map_err(Failure::harness)? };
+        let read = self.read(&text).map_err(Failure::harness)?;
+        let mut suite =
+            Suite { audit: suite.audit.clone(), is_quiesce_guessed: suite.is_quiesce_guessed, ..read };
         suite.checks.iter_mut().for_each(|check| check.timeout_ns = CHECK_NS);
         Ok((suite, text))
     }
