@@ -238,7 +238,7 @@ fn only_one_macro_chooses_a_language() {
     let choices =
         ["Language::Zh =>", "Language::En =>", "= Language::Zh", "= Language::En", "(Language::Zh, "];
     refuse("src", &choices);
-    for name in HARNESS.iter().filter(|name| **name != "suite") {
+    for name in HARNESS.iter().filter(|name| **name != "util") {
         refuse(&format!("harness/{name}/src"), &choices);
     }
 }

@@ -130,7 +130,8 @@ pub(crate) fn failures(
         let (what, evidence) =
             of_invariant(invariant, application.invariants.get(&invariant.name)?, restores)?;
         let message = format!("the invariant `{}` {what}", invariant.name);
-        let request = Evidence::event(evidence.first()?.start, Actor::other("the request"), shown(&invariant.request));
+        let request =
+            Evidence::event(evidence.first()?.start, Actor::other("the request"), shown(&invariant.request));
         let expectation = if invariant.expected.is_empty() {
             String::new()
         } else {

@@ -67,7 +67,9 @@ use yaml::{characters, diagnostics, encoding, fields, scalars, tree};
 /// of the catalogue: the answers in words, and its indices (`index-*`).
 pub fn is_suite(path: &Path) -> bool {
     let of_catalogue = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("index-"))
-        || path.parent().is_some_and(|folder| folder.ends_with("questions/texts"));
+        || path.parent().is_some_and(|folder| {
+            ["questions/texts", "questions/symptoms"].iter().any(|data| folder.ends_with(data))
+        });
     !of_catalogue && path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml")
 }
 

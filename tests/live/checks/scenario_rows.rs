@@ -220,6 +220,7 @@ fn operations() -> Vec<Vec<Twins>> {
                 "restore-own-backup/follower-down",
                 "restore-own-backup/appends",
                 "restore-own-backup/transactions",
+                "restore-own-backup/slow-copy",
             ],
             "failover",
             "old-backup",

@@ -57,8 +57,8 @@ impl Summary {
             ),
             Exit::Inconclusive if self.has_failure_after_eintr => (
                 "INCONCLUSIVE",
-                "有节点在记录 EINTR 之后崩溃或停止服务；请在启用 tracer 的情况下重新搜索",
-                "a node crashed or stopped serving after EINTR was logged, so hunt again with the tracer",
+                "有节点在记录 EINTR 之后崩溃或停止服务；请在 x86-64 上启用 tracer 重新搜索",
+                "a node crashed or stopped serving after EINTR was logged, so hunt again with the tracer on x86-64",
             ),
             Exit::Inconclusive | Exit::Vacuous if self.exit_of_episodes() != self.exit() => (
                 if self.exit() == Exit::Vacuous { "VACUOUS" } else { "INCONCLUSIVE" },
