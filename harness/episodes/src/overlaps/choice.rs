@@ -62,7 +62,7 @@ impl Layout {
                         role,
                         activity,
                         points: if second.id == TORN_WRITES {
-                            flush_among(&points, seen)
+                            most_written(&points, seen)
                         } else {
                             points.clone()
                         },
@@ -76,16 +76,17 @@ impl Layout {
     }
 }
 
-/// The sync at which an activity has most to lose: the first one of the file that it writes most often, and that ordinary calls do not sync.
-fn flush_among<'a>(points: &[&'a String], seen: &Ledger) -> Vec<&'a String> {
-    let of_calls = seen.points_of_calls();
-    let writes = |sync: &str| {
-        let passes = points.iter().map(|point| PointName::of(point));
-        passes.filter(|pass| pass.operation == "write" && pass.path == PointName::of(sync).path).count()
+/// A write to the file that an activity writes most often, and that ordinary calls do not sync. A look may end before its sync.
+fn most_written<'a>(points: &[&'a String], seen: &Ledger) -> Vec<&'a String> {
+    let is_of = |point: &str, operation: &str, write: &str| {
+        let name = PointName::of(point);
+        name.operation == operation && name.path == PointName::of(write).path
     };
-    let syncs = points.iter().copied().filter(|point| PointName::of(point).operation == "sync");
-    let flushes = syncs.filter(|sync| !of_calls.contains(sync) && writes(sync) > 0);
-    Vec::from_iter(flushes.min_by_key(|sync| Reverse(writes(sync))))
+    let of_calls = seen.points_of_calls();
+    let writes = points.iter().copied().filter(|point| PointName::of(point).operation == "write");
+    let own = writes.filter(|write| !of_calls.iter().any(|point| is_of(point, "sync", write)));
+    let count = |write: &str| points.iter().filter(|point| is_of(point, "write", write)).count();
+    Vec::from_iter(own.min_by_key(|write| Reverse(count(write))))
 }
 
 /// The names of the rows of an activity, each with its operations.
@@ -268,6 +269,10 @@ impl WindowChooser<'_> {
             is_shared: self.is_of_calls(point),
             second: cell.second.clone(),
         }));
+        if cell.second.id == TORN_WRITES {
+            let sync = format!("sync {}", PointName::of(cell.points[0]).path);
+            return Overlap { points: vec![sync], is_shared: false, ..numbered[0].clone() };
+        }
         if cell.second.id == CRASH_AT && cell.activity.needs_absence() {
             let points = BTreeSet::from_iter(cell.points.iter().copied().cloned());
             return Overlap { points: points.into_iter().collect(), ..numbered[0].clone() };
@@ -333,11 +338,14 @@ mod tests {
         let (layout, mut seen) = (layout(), seen());
         let torn = |seen: &Ledger| {
             let cells = layout.cells(seen, OPTIONS).into_iter().filter(|cell| cell.second.id == TORN_WRITES);
-            Vec::from_iter(cells.flat_map(|cell| cell.points).cloned())
+            let mut random = ChaCha12Rng::seed_from_u64(1);
+            Vec::from_iter(
+                cells.flat_map(|cell| chooser(&layout, seen, seen).overlap(&cell, &mut random).points),
+            )
         };
         assert_eq!(torn(&seen), [""; 0]);
         let checkpoint =
-            ["sync log", "sync .", "write state", "write table", "write table", "sync state", "sync table"];
+            ["write state", "sync state", "write table following sync", "write table following write"];
         seen.note_points("compact", checkpoint.map(str::to_owned));
         assert_eq!(torn(&seen), ["sync table"; 2]);
     }
