@@ -64,7 +64,7 @@ pub use writes::WritesStep;
 use yaml::{characters, diagnostics, encoding, fields, scalars, tree};
 
 /// Whether a YAML file that was found in a folder of suites is one. What lies beside the suites of `suites/questions` is data
-/// of the catalogue: the answers in words, and its indices (`index-*`).
+/// of the catalogue: the answers in words, the symptoms, and its indices (`index-*`).
 pub fn is_suite(path: &Path) -> bool {
     let of_catalogue = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("index-"))
         || path.parent().is_some_and(|folder| {
