@@ -125,9 +125,10 @@ impl StepExecutor {
         }
         up.sort_unstable();
         silent.sort_unstable();
-        if !waits && ended.is_empty() {
+        // Without a wait, it is chance whether an early exit comes before the end of the step.
+        if !waits {
             Ok(format!("{} started", list(nodes)))
-        } else if waits && !silent.is_empty() {
+        } else if !silent.is_empty() {
             ended.push(format!("{} did not answer within {timeout:?}", list(&silent)));
             Err(ActionError::Failed(ended.join("; ")))
         } else if ended.is_empty() {
