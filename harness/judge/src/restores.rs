@@ -17,7 +17,7 @@ use stores::action::{BACKUP, RESTORE};
 pub(crate) const TAKEN_BACK: &str = "taken back by a restore";
 /// The first process under which a client goes on whose call was taken back.
 const PROCESSES_FROM: u64 = 900_000_000;
-/// The same for a guest, whose processes stay among [`GUEST_PROCESSES`].
+/// The first process under which a guest goes on whose call was taken back. It lies within [`GUEST_PROCESSES`].
 const GUEST_PROCESSES_FROM: u64 = 400_000_000;
 
 /// The times that restores have taken back, in their order.

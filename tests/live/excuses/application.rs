@@ -41,15 +41,15 @@ pub(super) fn load_with_calls(workload: &'static str) -> Pair {
 }
 
 /// A load that checks its data only when it is told to end.
-pub(super) fn load_with_last_words() -> Pair {
+pub(super) fn load_with_verdict_at_sigterm() -> Pair {
     let store = |code: u8| {
         let command = format!(
-            "trap \"echo its last words; exit {code}\" TERM; /usr/bin/python3 -B -S {{folder}}/load.py {{address}} exit"
+            "trap \"echo its verdict; exit {code}\" TERM; /usr/bin/python3 -B -S {{folder}}/load.py {{address}} exit"
         );
         let run = format!("sh -c '{command}; tail -f /dev/null & wait'");
         twin(SETS).store(&format!("load:\n  violation: 3\n  run: {run}"))
     };
-    Pair::new(store(1), store(3), "the load has found a violation: `its last words`")
+    Pair::new(store(1), store(3), "the load has found a violation: `its verdict`")
 }
 
 /// The action `break` changes the answer of its node, and `revert` changes it back.

@@ -120,7 +120,7 @@ fn pair_of_application() -> Vec<Case> {
         ("load-that-loses-its-connection", application::load_under_kills()),
         ("load-with-calls", application::load_with_calls("set")),
         ("load-with-calls-beside-transactions", application::load_with_calls("transactions")),
-        ("load-with-last-words", application::load_with_last_words()),
+        ("load-with-verdict-at-sigterm", application::load_with_verdict_at_sigterm()),
         ("invariant-without-answer", application::invariant_without_answer()),
         ("invariant-after-recovery", application::invariant_after_recovery()),
         ("equal-invariant", application::equal_invariant()),
