@@ -46,7 +46,7 @@ steps:
   # The remaining node may campaign too.
   - campaign: { node: "${{ left }}", expect: any }
   - repeat: 100000
-    until: elapsed(killed) >= 450ms
+    until: elapsed(killed) >= 1500ms
     do:
       - call: ${{ ask }}
         with: { node: "${{ left }}" }
