@@ -1,12 +1,13 @@
 //! Counts with the word for what was counted.
 
 /// Formats a count with its noun: "3 votes", "1 vote", "1 term with a leader". `things` is the plural. For a
-/// count of 1, its first word that ends in s is made singular.
+/// count of 1, its first word that ends in s is made singular. A remark after a comma stays as it is.
 pub fn counted(count: u64, things: &str) -> String {
     if count != 1 {
         return format!("{count} {things}");
     }
     let mut plural = true;
+    let (things, remark) = things.split_at(things.find(',').unwrap_or(things.len()));
     let words = things.split(' ').map(|word| match word.strip_suffix('s') {
         Some(stem) if plural => {
             plural = false;
@@ -15,7 +16,7 @@ pub fn counted(count: u64, things: &str) -> String {
         }
         _ => word.to_owned(),
     });
-    format!("1 {}", words.collect::<Vec<_>>().join(" "))
+    format!("1 {}{remark}", words.collect::<Vec<_>>().join(" "))
 }
 
 #[cfg(test)]
@@ -32,6 +33,7 @@ mod tests {
             ("applied entries", "1 applied entry"),
             ("terms with a leader", "1 term with a leader"),
             ("updates by holders of locks", "1 update by holders of locks"),
+            ("writes, each within 0.1 s", "1 write, each within 0.1 s"),
             ("recovery", "1 recovery"),
         ] {
             assert_eq!(counted(1, things), singular);
