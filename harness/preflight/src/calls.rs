@@ -43,12 +43,20 @@ pub(super) struct Aim {
     /// The response matcher of the store file that should match the answer, if the store sends it as an
     /// error.
     pub(super) row: Option<&'static str>,
-    may_be_refused: bool,
+    tolerated: Tolerated,
+}
+
+/// The errors that are as good as the right answer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Tolerated {
+    None,
+    Refusals,
+    All,
 }
 
 impl Aim {
     pub(super) fn new(rule: impl Into<String>, hint: &'static str) -> Self {
-        Self { rule: rule.into(), hint, row: None, may_be_refused: false }
+        Self { rule: rule.into(), hint, row: None, tolerated: Tolerated::None }
     }
 
     pub(super) fn with_row(self, row: &'static str) -> Self {
@@ -57,7 +65,12 @@ impl Aim {
 
     /// A failure of the call is as good as the right answer.
     pub(super) fn or_refused(self) -> Self {
-        Self { may_be_refused: true, ..self }
+        Self { tolerated: Tolerated::Refusals, ..self }
+    }
+
+    /// Only a wrong answer is a mistake, and no error is.
+    pub(super) fn or_any_error(self) -> Self {
+        Self { tolerated: Tolerated::All, ..self }
     }
 }
 
@@ -258,9 +271,12 @@ impl Round<'_> {
     }
 
     fn is_right(&self, at: usize, attempt: &Attempt) -> bool {
-        let is_refusal =
-            self.evidence[at].aim.may_be_refused && matches!(attempt.outcome, Outcome::Failed(_));
-        attempt.fit == Some(Fit::Right) || is_refusal
+        match (attempt.fit, self.evidence[at].aim.tolerated) {
+            (Some(fit), _) => fit == Fit::Right,
+            (None, Tolerated::None) => false,
+            (None, Tolerated::Refusals) => matches!(attempt.outcome, Outcome::Failed(_)),
+            (None, Tolerated::All) => true,
+        }
     }
 
     fn conclude(&mut self, at: usize, op: &Op, last: Attempt) -> Option<Reply> {

@@ -220,6 +220,12 @@ async fn register(round: &mut Round<'_>, write: Op) {
         states.push(Value::Nil);
         let aim = Aim::new("a read of a deleted key must find nothing", "check the request of `delete`");
         round.expect(aim.with_row("missing"), read(), latest(&states)).await;
+
+        let hint = "name the answer for an absent key under `mismatch:` of `cas` too";
+        let aim = Aim::new("a cas must not succeed on a deleted key", hint).or_any_error();
+        let mismatches =
+            |reply: &Reply| if matches!(reply, Reply::Mismatch(_)) { Fit::Right } else { Fit::Wrong };
+        round.expect(aim, cas(9, 3), mismatches).await;
     }
 }
 

@@ -171,7 +171,7 @@ async fn each_function_is_judged() {
         (op.name() == function).then_some(outcome)
     }
     const DONE: Outcome = Outcome::Ok(Reply::Done);
-    let wrong: [(Twist, &str); 16] = [
+    let wrong: [(Twist, &str); 17] = [
         (
             |_, op, _| always(op, "read", answer(Value::Text("{value}".into()))),
             "a read must return what was written",
@@ -185,6 +185,10 @@ async fn each_function_is_judged() {
             "cas try-kv-1 10 -> 11 -> mismatch",
         ),
         (|_, op, _| always(op, "cas", DONE), "a cas must mismatch"),
+        (
+            |_, op, data| always(op, "cas", DONE).filter(|_| data.get(op.key()) == Value::Nil),
+            "a cas must not succeed on a deleted key",
+        ),
         (|_, op, _| always(op, "delete", DONE), "a read of a deleted key"),
         (|_, op, _| always(op, "append", DONE), "the list of all that was appended"),
         (
