@@ -11,7 +11,7 @@ use super::kinds::{CallTies, JudgedAgainst};
 use super::shrink::observed;
 use super::sub_budget::with_sub_budget;
 use super::{Call, Contradiction, Decision, OPEN, decide};
-use crate::history::{Key, Operation, Outcome, Value};
+use crate::history::{Key, Op, Operation, Outcome, Value};
 use crate::sort;
 use crate::verdict::{Budget, PERHAPS_UNKNOWN, Summary};
 
@@ -44,10 +44,27 @@ pub(super) fn suspects<'h>(
         .filter(|(_, operation)| operation.failed() && !operation.op.is_read() && operation.op.key() == key)
         .map(|(origin, operation)| Failed::new(origin, &operation))
         .collect();
-    if failed.is_empty() {
-        return None;
+    let by_mismatch = from_mismatch(calls, found);
+    if by_mismatch.is_some() || failed.is_empty() {
+        return by_mismatch;
     }
     from_nowhere(calls, found, &failed).or_else(|| needed(calls, found, failed, against, budget))
+}
+
+/// The only contradicting call saw a value that nothing wrote, except for one compare-and-set that was answered with a mismatch.
+fn from_mismatch(calls: &[Call<'_>], found: &Contradiction) -> Option<Suspects> {
+    let [reader] = found.calls[..] else { return None };
+    let reader = &calls[reader];
+    let value = reader.observes().filter(|value| calls.iter().all(|call| call.puts() != Some(value)))?;
+    let swaps = calls.iter().filter(|call| matches!(call.op, Op::Cas { new, .. } if new == value));
+    let [swap] = Vec::from_iter(swaps)[..] else { return None };
+    (swap.call < reader.ret && swap.origin != reader.origin).then(|| Suspects {
+        why: Summary::from(format!(
+            "{reader} saw {value}, but the compare-and-set that put {value} there was answered with a mismatch"
+        ))
+        .then("If that call was sent twice, the second answer must repeat the first"),
+        origins: vec![swap.origin as usize, reader.origin as usize],
+    })
 }
 
 /// A failed call, as if its outcome were unknown, and why it failed.

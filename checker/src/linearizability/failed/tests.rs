@@ -1,6 +1,6 @@
 //! One history for each model in which the effect of a failed call was seen.
 
-use crate::history::formats::{self, Format, NilReads, Reading, Specification};
+use crate::history::formats::{self, CasFailure, Format, NilReads, Reading, Specification};
 use crate::linearizability::{FailedCas, check_recording};
 use crate::verdict::{Budget, Counterexample, Verdict};
 
@@ -14,7 +14,11 @@ fn violation(calls: &[(u32, &str, &str, &str, &str)], specification: Specificati
             if *end == "fail" { " :error :timeout" } else { "" }
         );
     }
-    let mut recorded = formats::read(Format::JepsenEdn, text.as_bytes(), &Reading::default()).unwrap();
+    judge(&text, &Reading::default(), specification)
+}
+
+fn judge(text: &str, reading: &Reading, specification: Specification) -> Counterexample {
+    let mut recorded = formats::read(Format::JepsenEdn, text.as_bytes(), reading).unwrap();
     specification.settle(&mut recorded, NilReads::Exact).unwrap();
     let budget = Budget { expired: &|| false, memory_bytes: usize::MAX };
     match check_recording(&recorded.recording, specification, FailedCas::Observe, &budget) {
@@ -108,6 +112,22 @@ fn the_effect_of_a_failed_call_is_traced_to_it() {
             "{specification:?}: {found:?}"
         );
     }
+}
+
+#[test]
+fn the_effect_of_a_mismatch_is_traced_to_it() {
+    let history = |new| {
+        let text = format!(
+            "{{:process 0 :type :invoke :f :cas :value [1 {new}]}} {{:process 0 :type :fail :f :cas :value [1 {new}]}}
+             {{:process 1 :type :invoke :f :read :value nil}} {{:process 1 :type :ok :f :read :value 2}}"
+        );
+        let reading = Reading { cas_failure: CasFailure::Mismatch, ..Reading::default() };
+        judge(&text, &reading, Specification::CasRegister)
+    };
+    let found = history(2);
+    assert!(found.summary.contains("put 2 there was answered with a mismatch"), "{found:?}");
+    assert_eq!(found.evidence.len(), 2, "{found:?}");
+    assert!(history(3).summary.contains("no operation wrote 2"));
 }
 
 /// A failed call that explains nothing is not mentioned.
