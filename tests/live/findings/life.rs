@@ -1,5 +1,8 @@
 //! From a finding to its fix, across commands. The tables in `hunt::lifecycle` have the rules; these tests have the files and the runs.
 
+use nix::sys::signal::Signal::SIGTERM;
+use serde_json::Value;
+
 use super::project::{CORRECT, KILL, PANICKING, Project, Store, scenario, suite};
 
 const KEPT: &str = "raftcheck-found/twin/mine.yaml";
@@ -104,6 +107,13 @@ fn the_gate_calls_a_finding_fixed_after_its_fix_but_not_after_its_file_was_renam
     assert!(project.read("gate.xml").contains("note: fixed: "));
     assert_overview_shows_a_fix(&project);
     project.typed("summary").exits(0).prints("fixed: A node crashed").prints("**PASS**");
+
+    // The gate leaves the suite unchanged, and a hunt on a later build records the fix.
+    assert!(!project.read(KEPT).contains("# state:"));
+    project.write("node.py", &(project.read("node.py") + "# This is the next release.\n"));
+    let has_passed = |result: &Value| result["earlier"][0]["runs"]["passed"].as_u64() > Some(0);
+    let _ = project.hunt_until("hunt store.yaml --jobs 1 --speed 1x", SIGTERM, has_passed);
+    assert!(project.read(KEPT).contains("# state: fixed"), "{}", project.read(KEPT));
 
     project.release(broken);
     project.typed(gate).exits(1).prints("back again: A node crashed");

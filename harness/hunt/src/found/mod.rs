@@ -260,18 +260,18 @@ fn violated_check(line: &str) -> Option<String> {
     (is_check || checker::properties::find(name).is_some()).then(|| name.to_owned())
 }
 
-/// Records in a kept suite that its finding is fixed in this store, or back again. So a hunt in another checkout can tell a regression.
+/// Records in a kept suite that its finding is fixed, in this store if that is known, or back again. So a hunt in another checkout can tell a regression.
 pub(super) fn record_state(
     kept: &KeptSuite,
     state: FindingState,
-    store: &str,
+    store: Option<&str>,
     since: Timestamp,
 ) -> io::Result<()> {
     let path = Path::new(&kept.file);
-    let fixed_in = (state == FindingState::Fixed).then_some(store);
+    let fixed_in = store.filter(|_| state == FindingState::Fixed);
     let header = Header::read(path);
     if !RECORDED_STATES.contains(&state)
-        || (header.state, header.fixed_in.as_deref()) == (Some(state), fixed_in)
+        || header.state == Some(state) && fixed_in.is_none_or(|_| header.fixed_in.as_deref() == fixed_in)
     {
         return Ok(());
     }

@@ -333,7 +333,7 @@ fn a_kept_suite_records_its_state_and_keeps_everything_else() {
     let text = found::comment(&kept.header.lines()) + "version: 1\n";
     std::fs::write(&kept.file, &text).unwrap();
     for state in [FindingState::Fixed, FindingState::BackAgain] {
-        found::record_state(&kept, state, "good", at(0)).unwrap();
+        found::record_state(&kept, state, Some("good"), at(0)).unwrap();
         kept.header.fixed_in = (state == FindingState::Fixed).then(|| "good".to_owned());
         (kept.header.state, kept.header.since) = (Some(state), Some(at(0)));
         assert_eq!(Header::read(kept.file.as_ref()), kept.header);

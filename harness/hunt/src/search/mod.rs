@@ -54,7 +54,7 @@ use self::writer::Writer;
 use crate::accepted::Accepted;
 use crate::found::{self, KeptSuite};
 use crate::lifecycle::retest::Retests;
-use crate::lifecycle::{FailureRate, Review};
+use crate::lifecycle::{FailureRate, FindingState, Review};
 use crate::results::ResultFile;
 use crate::state::State;
 use crate::summary::{FORMAT, KeptGoing, Summary};
@@ -153,8 +153,13 @@ impl Search<'_> {
     fn record_states(&self, summary: &mut Summary, retests: &Retests) {
         for kept in self.kept {
             let reviews = summary.earlier.iter().filter(|review| review.suite.as_ref() == Some(&kept.file));
-            if let Some(state) = reviews.map(Review::state).min()
-                && let Err(error) = found::record_state(kept, state, retests.store(), retests.started)
+            // A gate leaves the suite unchanged, so a fix that it has shown on an earlier build is recorded here.
+            let state_of = |review: &Review| match review.has_passed_again() {
+                true => (FindingState::Fixed, None),
+                false => (review.state(), Some(retests.store())),
+            };
+            if let Some((state, store)) = reviews.map(state_of).min()
+                && let Err(error) = found::record_state(kept, state, store, retests.started)
             {
                 summary
                     .remarks

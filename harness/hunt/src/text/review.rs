@@ -44,7 +44,7 @@ impl FindingState {
 impl Review {
     /// Whether its fix was shown on another build, and its suite has passed on this one too. That is the usual case in CI,
     /// where each build differs.
-    fn has_passed_again(&self) -> bool {
+    pub(crate) fn has_passed_again(&self) -> bool {
         self.fixed_elsewhere
             && self.state() == FindingState::NotReproduced
             && self.runs.passed > 0
