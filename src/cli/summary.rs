@@ -17,6 +17,7 @@ use util::stdout;
 
 use super::overview::folder::{Results, StoredRun};
 use super::overview::hunts::is_accepted;
+use super::overview::replaced;
 
 /// The arguments of `raftcheck summary`.
 #[derive(Clone, Debug, clap::Args)]
@@ -52,6 +53,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let mut known = record.reviews(None);
     known.retain(|review| current().all(|summary| !summary.earlier.contains(review)));
     let known = known_findings(&known, Language::En);
+    let outdated_note = note_on_other_stores(&stored, &hunts);
     let (runs, earlier) = current_and_earlier(stored, &hunts, args);
     let unread = left_out.join("\n");
     // A run that was killed before its verdict may hold a violation.
@@ -98,7 +100,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         document.paragraph("Known findings:");
         document.output(&known.join("\n"));
     }
-    for note in part_note.into_iter().chain(answers_note) {
+    for note in [outdated_note, part_note, answers_note].into_iter().flatten() {
         document.paragraph(note);
     }
     if !left_out.is_empty() {
@@ -111,6 +113,18 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     // A CI server may append another step's summary.
     stdout::print(&(document.markdown() + "\n"));
     Ok(Exit::AsExpected)
+}
+
+/// Explains a red summary after a green command.
+fn note_on_other_stores(runs: &[StoredRun], hunts: &[StoredResult]) -> Option<String> {
+    let count = replaced::failures_of_other_stores(runs).filter(|run| !is_accepted(run, hunts)).count();
+    (count > 0).then(|| {
+        format!(
+            "{} tested another build or other settings than the newest command. A failure counts until its suite has had a verdict on a \
+             changed store, with the same options, so repeat its command.",
+            counted(count as u64, "failed runs")
+        )
+    })
 }
 
 /// Any outcome answers a question, so the runs of `ask` fail no summary. A reader still has to learn of their

@@ -64,6 +64,22 @@ fn a_violation_counts_until_its_seed_passes_or_the_store_changes() {
 }
 
 #[test]
+fn a_failure_that_a_changed_store_has_not_repeated_is_explained() {
+    const NOTE: &str = "1 failed run tested another build";
+    let (place, failed) = saved_run("stale");
+    assert!(!place.typed("summary runs").stdout.contains(NOTE));
+    let other = place.out().join("other-suite/a");
+    copy_run(&failed, &other);
+    let (mut verdict, mut environment) = (json(&other.join("verdict.json")), json(&other.join("env.json")));
+    verdict["exit"] = json!(util::exit::Exit::AsExpected);
+    environment["started"] = "2999-01-01T00:00:00Z".into();
+    (environment["fingerprint"], environment["invocation"]) = ("fixed".into(), "later".into());
+    fs::write(other.join("verdict.json"), verdict.to_string()).expect("written");
+    fs::write(other.join("env.json"), environment.to_string()).expect("written");
+    place.typed("summary runs").prints("raftcheck: FAIL").prints(NOTE);
+}
+
+#[test]
 fn the_overview_of_a_hunt_from_another_machine_has_its_groups_and_what_it_missed() {
     let place = Place::new();
     place.typed("report .").exits(64).complains("has no results");

@@ -5,7 +5,7 @@
 pub(super) mod folder;
 mod gaps;
 pub(super) mod hunts;
-mod replaced;
+pub(super) mod replaced;
 mod runs;
 
 use std::io;

@@ -93,6 +93,15 @@ impl<'a> Run<'a> {
     }
 }
 
+/// The runs that still count as failures, although the newest command has tested another store.
+pub(in crate::cli) fn failures_of_other_stores(runs: &[StoredRun]) -> impl Iterator<Item = &StoredRun> {
+    let newest = runs.iter().filter_map(|run| run.environment.as_ref()).max_by_key(|of_run| &of_run.started);
+    runs.iter().filter(|run| !run.is_earlier && run.judged.exit == Exit::Differs).filter(move |run| {
+        let both = run.environment.as_ref().zip(newest);
+        both.is_some_and(|(own, newest)| own.invocation != newest.invocation && own.has_other_store(newest))
+    })
+}
+
 /// For each run, whether a later one in the same folder has replaced it. A run of `shrink` or `replay` is replaced as its source is.
 pub(super) fn of(runs: &[StoredRun]) -> Vec<bool> {
     fn key(run: &StoredRun) -> Option<(Option<&Path>, &Request)> {
