@@ -31,7 +31,7 @@ impl GateReport {
 
     pub fn add_gap(&mut self, what: impl Into<String>, why: impl Into<String>) {
         let gap = Gap { what: what.into(), why: why.into() };
-        if self.not_tested.iter().all(|known| known.what != gap.what) {
+        if !self.not_tested.contains(&gap) {
             self.not_tested.push(gap);
         }
     }
@@ -160,6 +160,15 @@ mod tests {
             gaps.sort_unstable();
             assert_eq!(gaps, ["clocks", "rule term"]);
         }
+    }
+
+    #[test]
+    fn each_reason_of_a_gap_is_listed_once() {
+        let mut report = GateReport::default();
+        ["no lease", "no watch", "no lease"]
+            .into_iter()
+            .for_each(|why| report.add_gap("a part of kill", why));
+        assert_eq!(report.gap_lines(), ["a part of kill: no lease", "a part of kill: no watch"]);
     }
 
     #[test]

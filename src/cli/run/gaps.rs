@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use cluster::stalls::{FAULTS_IN_FUNCTIONS, NO_BREAKPOINTS};
-use judge::{Judged, RuleVerdict, clause};
+use judge::{Item, Judged, RuleVerdict, clause};
 use report::gate::GateReport;
 use stores::application::{BACKUPS, RETRIES};
 use stores::facts::Keeps;
@@ -36,11 +36,7 @@ pub(super) fn report(
         |loaded: &LoadedSuite| judged.iter().any(|run| run.suite == loaded.suite.title() && !run.is_gap);
     report.nodes =
         own.iter().filter(|loaded| has_run(loaded)).map(|loaded| loaded.suite.system.nodes).collect();
-    for run in judged.iter().filter(|run| run.rule.is_none() && !run.is_gap) {
-        for note in &run.exercised.unchecked {
-            report.add_gap(format!("a part of {}", run.suite), clause(note));
-        }
-    }
+    add_unchecked(&mut report, judged);
     let store = first.suite.system.facts();
     add_suites(&mut report, &own, &store);
     add_functions(&mut report, args, &own, &store);
@@ -56,6 +52,24 @@ pub(super) fn report(
         );
     }
     report
+}
+
+/// A key of the store file, such as a log pattern, is no gap if it has delivered in any run, which may be that of a rule.
+fn add_unchecked(report: &mut GateReport, judged: &[Judged]) {
+    let runs = || judged.iter().filter(|run| !run.is_gap);
+    let is_unused_key = |run: &Judged, note: &String| {
+        let mut omissions = run.exercised.omissions.iter();
+        omissions.any(|omission| omission.item == Item::StoreFile(None) && omission.to_string() == *note)
+    };
+    for run in runs().filter(|run| run.rule.is_none()) {
+        for note in &run.exercised.unchecked {
+            if !is_unused_key(run, note) {
+                report.add_gap(format!("a part of {}", run.suite), clause(note));
+            } else if runs().all(|other| other.calls.ok == 0 || is_unused_key(other, note)) {
+                report.add_gap("a part of the store file", clause(note));
+            }
+        }
+    }
 }
 
 fn add_suites(report: &mut GateReport, own: &[&LoadedSuite], store: &StoreFacts) {
@@ -106,7 +120,7 @@ fn add_other_faults(report: &mut GateReport, store: &StoreFacts) {
     }
     report.add_gap(
         "a node that has lost its disk",
-        "`raftcheck ask what if a node restarts with an empty disk` tests this",
+        "`raftcheck ask what if a node restarts with an empty disk` tests this. Raft alone is not safe against it",
     );
 }
 
@@ -115,7 +129,10 @@ fn add_application(report: &mut GateReport, store: &StoreFacts, judged: &[Judged
     for (part, missing) in store.application_parts() {
         let keys = Vec::from_iter(missing.iter().map(|key| (*key).to_owned()));
         match part {
-            _ if !keys.is_empty() => report.add_gap(part, judge::NotTested::MissingKeys { keys }.why()),
+            _ if !keys.is_empty() => {
+                let condition = if part == RETRIES { "if the store deduplicates requests, " } else { "" };
+                report.add_gap(part, condition.to_owned() + &judge::NotTested::MissingKeys { keys }.why());
+            }
             RETRIES if !has_retried => report.add_gap(part, "no retry was answered"),
             BACKUPS => report.add_gap(part, "`raftcheck ask can I restore my backup` tests this"),
             _ => {}

@@ -15,7 +15,7 @@ logs:
     run.notes("not checked: vote-once, term-monotonic. The logs and the status showed nothing")
         .notes("`status` found no `term` and no `applied` at any node")
         .notes("No node wrote a line to server.log below")
-        .notes("no line of the logs fitted these events of `logs`: vote")
+        .notes("no line of the logs matched the event `vote` of `logs`")
         .notes("not checked: `converges` of the store file")
         .notes("not checked: `isolation` of the store file")
         .notes("built without CGO");

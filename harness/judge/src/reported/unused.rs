@@ -46,23 +46,20 @@ fn key(name: &str, role: &RoleFacts) -> String {
     if role.name.is_empty() { format!("`{name}`") } else { format!("`{name}` of the role `{}`", role.name) }
 }
 
-/// A remark on the log patterns of a role that no line has matched.
+/// The remarks on the log patterns of a role that no line has matched.
 /// Built-in patterns cover events that a store may never have, so only the user's own patterns are named one by one.
-fn of_patterns(role: &RoleFacts, seen: &[LogEvent]) -> Option<String> {
+fn of_patterns(role: &RoleFacts, seen: &[LogEvent]) -> Vec<String> {
     const ADVICE: &str = "`raftcheck try` shows what the patterns find";
-    role.logs.events().next()?;
-    if seen.is_empty() {
-        return Some(format!("no line of the logs fitted an event of {}. {ADVICE}", key("logs", role)));
+    let logs = key("logs", role);
+    if seen.is_empty() && role.logs.events().next().is_some() {
+        return vec![format!("no line of the logs matched an event of {logs}. {ADVICE}")];
     }
     let built_in: Vec<(LogEvent, String)> =
         shipped::ALL.iter().filter_map(|set| shipped::find(set.name)).flat_map(|set| set.events).collect();
     let unseen = role.logs.events().filter(|own| !seen.contains(&own.0) && !built_in.contains(own));
     let names: BTreeSet<&str> = unseen.map(|(event, _)| event.name()).collect();
-    if names.is_empty() {
-        return None;
-    }
-    let names = Vec::from_iter(names).join(", ");
-    Some(format!("no line of the logs fitted these events of {}: {names}. {ADVICE}", key("logs", role)))
+    let remark = |name| format!("no line of the logs matched the event `{name}` of {logs}. {ADVICE}");
+    names.into_iter().map(remark).collect()
 }
 
 fn of_logs(role: &RoleFacts, sources: &[&ReportSource]) -> Option<String> {
