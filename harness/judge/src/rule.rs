@@ -49,7 +49,8 @@ pub(super) fn add(suite: &Suite, recorded: &RecordedRun, judged: &mut Judged) {
     let outcome = outcome(rule, recorded, judged);
     match &outcome {
         RuleOutcome::Broken => {
-            let question = rule.question.as_ref().map(|id| format!(" `raftcheck ask {id}` explains why."));
+            let question =
+                rule.question.as_ref().map(|id| format!(" `raftcheck ask {id} --dry-run` explains why."));
             let remark = format!(
                 "the store breaks a rule: {} {}{}",
                 rule.says,
@@ -57,6 +58,8 @@ pub(super) fn add(suite: &Suite, recorded: &RecordedRun, judged: &mut Judged) {
                 question.unwrap_or_default()
             );
             judged.remarks.insert(0, remark);
+            // What the scenario has missed after the violation would only distract from the proof.
+            judged.missed = None;
         }
         RuleOutcome::NotTested { why } if judged.exit == Exit::AsExpected => {
             judged.exit = Exit::Vacuous;

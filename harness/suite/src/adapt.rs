@@ -373,6 +373,9 @@ fn calls(
             "the clients only read and write, because {} lacks the calls of this suite",
             store.entry.name
         ),
+        _ if kind.is_none() && store.facts.exercise.is_none() => {
+            format!("the workload is `{wanted}`, because {} lacks calls of this suite", store.entry.name)
+        }
         _ => format!("the workload for {} is `{wanted}`", store.entry.name),
     });
 }

@@ -9,7 +9,7 @@ use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
 use crate::support::twin::{LEADER, Twin, twin};
-use crate::support::{self, DEADLINE, Place, finish, json, until};
+use crate::support::{self, DEADLINE, Done, Place, finish, json, until};
 
 const REUSED: &str = "an earlier measurement of its failover time is reused";
 const SECOND: u64 = 1_000_000_000;
@@ -144,21 +144,34 @@ fn a_violation_in_the_measurement_counts_in_any_order_of_the_suites() {
     }
 }
 
-#[test]
-fn a_host_without_fuse_is_told_before_the_calibration() {
+/// Runs raftcheck in the folder of a store, as a user who may not open /dev/fuse.
+fn without_fuse(place: &Place, arguments: &[&str]) -> Option<Done> {
     const NOBODY: u32 = 65534;
     let is_fuse_public = fs::metadata("/dev/fuse").is_ok_and(|fuse| fuse.permissions().mode() & 0o006 != 0);
     if !nix::unistd::geteuid().is_root() || is_fuse_public {
         testkit::unsupported("only root can become a user who may not open /dev/fuse");
-        return;
+        return None;
     }
-    let place = store("failover").place();
     fs::set_permissions(place.path(), fs::Permissions::from_mode(0o777)).unwrap();
     let program = place.path().join("raftcheck");
     support::install(env!("CARGO_BIN_EXE_raftcheck").as_ref(), &program);
-    let mut ask = Command::new(program);
-    ask.args(["ask", "disk-full-leader", "--store", "store.yaml", "--lang", "en", "--out", "runs"]);
-    let done =
-        finish(ask.current_dir(place.path()).env("HOME", place.path()).uid(NOBODY).gid(NOBODY)).exits(77);
+    let mut command = Command::new(program);
+    command.args(arguments).current_dir(place.path()).env("HOME", place.path());
+    Some(finish(command.uid(NOBODY).gid(NOBODY)))
+}
+
+#[test]
+fn a_host_without_fuse_is_told_before_the_calibration() {
+    let place = store("failover").place();
+    let ask = ["ask", "disk-full-leader", "--store", "store.yaml", "--lang", "en", "--out", "runs"];
+    let Some(done) = without_fuse(&place, &ask) else { return };
+    let done = done.exits(77);
     assert!(!place.path().join("runs").exists(), "nothing was run\n{done}");
+}
+
+#[test]
+fn a_run_that_the_host_refuses_shows_the_remedy_and_no_checks() {
+    let Some(done) = without_fuse(&store("failover").place(), &["run", "disk"]) else { return };
+    let done = done.exits(77).prints("to fix it: sudo");
+    assert!(!done.stdout.contains("inconclusive") && !done.stdout.contains("missed"), "{done}");
 }

@@ -31,7 +31,7 @@ impl Player {
         let op = resolver.call(&called.call, called.client.as_deref());
         let write_mode = resolver.write_mode(&called.write_mode);
         let (Some(op), Some(write_mode), false) = (op, write_mode, at == Some(None)) else {
-            return not_known(self, "what to call, or where");
+            return not_known(self, if at == Some(None) { "which node to call" } else { "what to send" });
         };
         let route = match called.via {
             Via::Any => Some(Route::default()),

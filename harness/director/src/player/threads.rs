@@ -336,6 +336,7 @@ impl Player {
         let seen = self.observed(index, condition, now);
         Some(match holds {
             true => InstructionResult::Go(next, Some((StepStatus::Done, seen))),
+            false if seen.is_empty() => InstructionResult::Miss("it does not hold".to_owned()),
             false => InstructionResult::Miss(format!("it does not hold: {seen}")),
         })
     }

@@ -239,7 +239,7 @@ fn step_log(judged: &Judged, detail: Detail, style: Style) -> String {
         let is_shown = |step: &&StepRecord| match step.came {
             StepStatus::Done => false,
             StepStatus::Otherwise => !has_rule,
-            StepStatus::Missed => true,
+            StepStatus::Missed => judged.missed.is_some(),
         };
         let others: Vec<StepRecord> = judged.steps.iter().filter(is_shown).cloned().collect();
         let done = counted((judged.steps.len() - others.len()) as u64, "steps");
@@ -286,8 +286,9 @@ fn step_text(step: &StepRecord, style: Style) -> String {
 
 fn details(judged: &Judged, detail: Detail, style: Style) -> String {
     let mut text = String::new();
+    let was_refused = judged.exit == Exit::Unavailable && judged.calls == CallCounts::default();
     // Checks say nothing about a store that has not come up.
-    if judged.exit != Exit::Usage {
+    if judged.exit != Exit::Usage && !was_refused {
         text += &checks::lines(judged, detail, style);
         for remark in &judged.remarks {
             let _ = writeln!(text, "  {} {remark}", style.warn("note"));
