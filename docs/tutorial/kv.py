@@ -2,7 +2,7 @@
 
 PUT /kv/KEY    stores the body
 GET /kv/KEY    returns the value, or 404
-GET /status    returns the role, the term and the commit index
+GET /status    returns the role, the term, the commit index and the last index
 
 A node that is not the leader answers 421 and does nothing. After a 503, the outcome is unknown.
 There are no snapshots and no membership changes. The algorithm is that of figure 2 in the Raft paper.
@@ -133,7 +133,8 @@ class Node:
 
     def status(self) -> Message:
         with self.lock:
-            return {"role": self.role, "term": self.journal.term, "commit_index": self.commit_index}
+            indexes = {"commit_index": self.commit_index, "last_index": len(self.journal.log)}
+            return {"role": self.role, "term": self.journal.term, **indexes}
 
     def replicate(self, key: str | None = None, value: str = "") -> None:
         """Appends an entry, and waits until it is committed."""

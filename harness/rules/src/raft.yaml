@@ -15,7 +15,7 @@ name: rules
 # The habits that a rule may need, each with what to say if the store lacks it.
 lacks:
   term: if the store is built on Raft, add `term` under `status` to its file, from a request and not from a command
-  commit: if the store is built on Raft, add `commit` under `status` to its file, from a request and not from a command
+  commit: if the store is built on Raft, add `commit` and `last-index` under `status` to its file, from a request and not from a command
   disks: this host cannot simulate a power failure. `raftcheck doctor` says what it needs
   keeps: "it restarts nodes, and the store file says `keeps: nothing`"
   requests: it needs 260 calls at once, and a client program takes a process for each. Describe `read` and `write` as requests

@@ -76,7 +76,7 @@ fn a_rule_that_cannot_run_names_what_would_help() {
     assert_eq!(lack(&checklist(&without("status")), "deposed"), None);
     for (store, rule, help) in [
         (without("status"), "vote", "add `term` under `status`"),
-        (without("status"), "figure-8", "add `commit` under `status`"),
+        (without("status"), "figure-8", "add `commit` and `last-index` under `status`"),
         (without("leader"), "deposed", "add `leader`"),
         (format!("{STORE}keeps: nothing"), "leader-sync", "`keeps: nothing`"),
         (format!("{STORE}nodes: 5"), "deposed", "Add 3 to `nodes`"),

@@ -14,6 +14,10 @@ name: NAME
 members: "{name}={address}"
 start: ./server --id {name} --listen {address} --peers {members} --data {data}
 
+# A command that builds the store. Keep the commit and the time out of the
+# program, or every build counts as a changed store.
+# build: go build -buildvcs=false -o server
+
 # Settings that you can change with `--set reads=local`. The first value is the
 # default. Use it as {reads} in `start`.
 # settings: { reads: [log, local] }
@@ -24,11 +28,13 @@ start: ./server --id {name} --listen {address} --peers {members} --data {data}
 ready:  { get: /status }
 leader: { get: /status, value: /role, has: leader }
 
+# The gate needs `status` to test six of the rules of Raft.
+# status: { get: /status, term: /term, commit: /commit_index, last-index: /last_index }
+
 # Optional: with these, faults are injected during elections and snapshots, and
 # more checks judge your nodes. `try` proposes the line for `logs` if it knows
 # your Raft library. `raftcheck list store-keys` has all keys.
 # logs: etcd-raft
-# status: { get: /status, term: /term, commit: /commit_index }
 # actions:
 #   transfer-leader: { post: "/transfer?to={target}" }
 #   take-snapshot:   { post: /snapshot }
