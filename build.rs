@@ -6,6 +6,7 @@
 #[path = "src/catalogue/matching"]
 #[allow(unreachable_pub, reason = "the program exports items of these files")]
 mod matching {
+    mod concepts;
     mod share;
     mod terms;
     pub(crate) mod write;

@@ -30,7 +30,7 @@ words:
   duration: how long, how fast, how quickly, how quick, how soon, how many seconds, how much, time, duration, downtime, outage, unavailable, speed, fast, seconds, 多久, 多长, 多快, 几秒, 多少秒, 时间, 耗时, 快, 中断, 不可用
   election: election, elect, new leader, 选举, 选主, 选出, 新主, 新 leader
   failover: failover, fail over, leader change, takeover, 故障切换, 故障转移, 主从切换, 主备切换, 切换
-  filler: a, an, the, this, that, it, its, s, t, i, we, my, our, you, me, us, there, is, are, be, been, was, were, get, got, do, does, did, have, has, can, could, will, would, may, might, ever, never, always, not, any, some, of, to, for, from, with, in, on, or, how, what, which, when does, when do, when can, when will, when is, when are, under, possible, possibly, chance, risk, way, really, actually, still, already, just, sometimes, usually, typical, expect, happen, take, last, cost, need, see, return, serve, give, guarantee, sure, test, check, tell, whether, store, database, db, system, cluster, client, user, value, result, data, write, acknowledged, acked, confirmed, committed, successful, condition, circumstance, case, situation, 会, 不, 吗, 呢, 么, 啊, 的, 了, 是, 否, 有, 没, 能, 可, 这, 个, 它, 我, 们, 在, 下, 要, 到, 被, 过, 得, 一次, 一定, 总, 需, 大概, 一般, 到底, 什么, 哪些, 情况, 场景, 什么时候, 怎么样, 如何, 风险, 保证, 满足, 存在, 出现, 发生, 存储, 数据库, 系统, 集群, 客户端, 数据, 值, 写入, 已经, 已, 确认, 提交, 成功, 返回, 请问
+  filler: a, an, the, this, that, it, its, s, t, i, we, my, our, you, me, us, there, is, are, be, been, was, were, get, got, do, does, did, have, has, can, could, will, would, may, might, ever, never, always, not, any, some, of, to, for, from, with, in, on, and, or, how, what, which, when does, when do, when can, when will, when is, when are, under, possible, possibly, chance, risk, way, really, actually, still, already, just, sometimes, usually, typical, expect, happen, take, last, cost, need, see, return, serve, give, guarantee, sure, test, check, tell, whether, store, database, db, system, cluster, client, user, value, result, data, write, acknowledged, acked, confirmed, committed, successful, condition, circumstance, case, situation, 会, 不, 吗, 呢, 么, 啊, 的, 了, 是, 否, 有, 没, 能, 可, 这, 个, 它, 我, 们, 在, 下, 要, 到, 被, 过, 得, 一次, 一定, 总, 需, 大概, 一般, 到底, 什么, 哪些, 情况, 场景, 什么时候, 怎么样, 如何, 风险, 保证, 满足, 存在, 出现, 发生, 存储, 数据库, 系统, 集群, 客户端, 数据, 值, 写入, 已经, 已, 确认, 提交, 成功, 返回, 请问
   first-start: first start, first boot, first startup, bootstrap, initialize, initialization, 首次启动, 第一次启动, 初始化
   flapping: flap, flaky, up and down, down and up, intermittent, comes and goes, 时断时, 闪断, 时好时坏, 断断续续, 抖动, keeps dropping, on and off, unstable, 时通时断, 不稳定, 一会断
   follower: follower, replica, secondary, standby, slave, 从节点, 从库, 备库, 备机, secondaries, backup node, non leader, 备节点, 从机, 从副本, 从服务器, 从实例, 跟随者, 备用节点, 个从, 台从, 从挂, 从宕
@@ -118,20 +118,25 @@ negation:
   # A lack of memory or of a backup is itself the trouble, so those meanings are not here.
   deniable: [clock, corrupt, crash, cut, flapping, full, hanging, io-error, oom-kill, packet-loss, partition, pause, power, restart, slow, wipe]
   # These deny the fault that follows in the same clause.
-  denials: no, nothing, none, nobody, neither, never, without, has not, hasn t, have not, haven t, had not, did not, didn t, is not, isn t, are not, aren t, was not, wasn t, were not, weren t, there s not, 没, 没有, 无, 未, 不存在, !有没有, !有无, !has no power, !have no power
+  denials: no, zero, not a single, nothing, none, nobody, neither, never, without, has not, hasn t, have not, haven t, had not, did not, didn t, is not, isn t, are not, aren t, was not, wasn t, were not, weren t, there s not, 没, 没有, 无, 未, 不存在, !有没有, !有无, !has no power, !have no power
   # Only these words, and those of `subjects`, may stand between a denial and its fault.
   between: has, have, had, is, are, was, were, s, been, being, got, gets, went, goes, a, any, one, single, of, the, my, our, them, ever, even, actually, really, 任何, 一, 个, 发生, 出现, 做, 过, 被, 人
   subjects: [disk, network, node]
   # A denial goes on after one of these, as in "no crashes or partitions".
   joints: or, nor, 或, 或者, 和
   # These deny a fault only before one of `contrasts`, as in "not full but slow".
-  weak: not, doesn t, 不是
-  contrasts: but, just, only, 而是, 只是, 但
+  weak: not, doesn t, 不是, 不, !是不是, !会不会
+  contrasts: but, just, only, still, yet, 而是, 只是, 但, 却, 就是, 还是
 
-# The symptoms of `symptoms/` have the same words as the questions about their causes. These phrases tell who asks: somebody
-# who reports what has happened, or somebody who wonders what could happen.
-reports: my, mine, why does, why do, why did, why is, why are, why am, why can t, debug, bug, keeps, does not, doesn t, won t, fails to, test fails, I see, I get, I got, 我的, 我写, 为什么, 为啥, 排查, 明明, 居然, 却, 一直, 老是, 总是, 结果, 发现, 不了, 报错, 测试
-hypotheses: what if, what happens, what would, what will, would, could, should, must, may, is it safe, is it ok, is that ok, is it fine, can I, can a, can the, can we, can my, can our, will my, will we, does my, is my, are my, do we, do I, is it possible, !why does my, !why is my, !why are my, !why do we, !why do I, !how do I debug, how does, how do I avoid, what is, 如果, 假如, 要是, 会怎样, 会怎么样, 会不会, 能不能, 可不可以, 要不要, 是不是, 是什么, 什么是, 吗, 必须, 避免
+# The symptoms of `symptoms/` have the same words as the questions about their causes. These phrases tell who asks.
+# A text with none of them is a plain statement, which is more likely a report.
+mood:
+  # Somebody reports what has happened.
+  reports: my, mine, why does, why do, why did, why is, why are, why am, why can t, debug, bug, keeps, does not, doesn t, won t, fails to, test fails, I see, I get, I got, yet, still, although, even though, is that normal, is this normal, 我的, 我写, 为什么, 为啥, 排查, 明明, 居然, 竟然, 却, 一直, 老是, 总是, 结果, 发现, 不了, 报错, 测试, 咋回事, 怎么回事, 什么原因, 正常吗
+  # Somebody wonders what could happen, or what to do.
+  hypotheses: what if, what happens, what would, what will, would, could, should, must, may, is it safe, is that safe, safe to, is it ok, is that ok, ok to, okay to, is it fine, can I, can a, can the, can we, can my, can our, will my, will we, will it, will that, does my, is my, are my, do we, do I, is it possible, good enough, worth, necessary, any reason, how does, how do I avoid, what is, !why does my, !why is my, !why are my, !why do we, !why do I, !how do I debug, !how do I find, !what could, !what is wrong, !what is going on, !should be, !could not, 如果, 假如, 要是, 会怎样, 会怎么样, 会发生什么, 会出什么, 后果, 会不会, 能不能, 可不可以, 行不行, 要不要, 用不用, 该不该, 是不是, 对不对, 够不够, 有没有问题, 是什么, 什么是, 吗, 必须, 必要, 避免, 风险, 安全, 多少, 多久, 哪些, !正常吗, !bug 吗, !是什么原因, !是什么问题
+  # These ask the same, but only as the first words of a text.
+  openings: what, which, when do, when does, when is, when can, when must, how, is, are, can, do, does, will, !what could, !what is wrong, !what is going on, !how come, !how could, !how do I debug, !how do I find, !is it a bug, !is it normal, !can t
 # A text with only these meanings, such as "all nodes restart", also asks what would happen.
 situations: [add, all, away, clock, cluster, corrupt, crash, cut, disk, follower, full, leader, network, node, one-node, partition, power,
   remove, replace, restart, wipe]

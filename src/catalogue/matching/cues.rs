@@ -10,15 +10,13 @@ use serde::Deserialize;
 use suite::Language;
 
 use super::index::{self, Heading, Ranking};
+use super::mood::{Mood, MoodPhrases};
 use super::negation::{Affirmed, Negation};
+use super::phrases::{Phrases, is_within};
 use super::terms::{stem, words};
 
 /// The meaning of the words that any question may have.
 const FILLER: &str = "filler";
-/// The factor for a symptom if the text has none of the phrases of a report, such as "why does my".
-const UNREPORTED: f32 = 0.9;
-/// The factor for a symptom if the text asks what could happen, as with "what if".
-const HYPOTHETICAL: f32 = 0.8;
 /// A broad question may have this many words without a known meaning, such as the name of the store.
 const STRANGE_WORDS_MAX: usize = 1;
 /// The usual length of a Chinese word.
@@ -27,12 +25,9 @@ const CHARACTERS_PER_WORD: usize = 2;
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(in crate::catalogue) struct Cues {
-    /// For each meaning, its phrases with commas between them. Within a phrase that begins with `!`, the others do not count.
-    pub(in crate::catalogue) words: BTreeMap<String, String>,
-    /// The phrases with which somebody reports what has happened, written as in `words`.
-    reports: String,
-    /// The phrases with which somebody asks what could happen.
-    hypotheses: String,
+    /// For each meaning, its phrases.
+    pub(in crate::catalogue) words: BTreeMap<String, Phrases>,
+    mood: MoodPhrases,
     /// The meanings that describe a situation, and not its outcome.
     pub(in crate::catalogue) situations: Vec<String>,
     /// The meanings that say what happens to a node.
@@ -43,8 +38,8 @@ pub(in crate::catalogue) struct Cues {
     pub(in crate::catalogue) symptoms: Vec<String>,
     /// The meanings that name a guarantee. They count as symptoms.
     pub(in crate::catalogue) properties: Vec<String>,
-    /// The phrases for faults that may also describe a call, written as in `words`. They outweigh no symptom.
-    ambiguous: String,
+    /// The phrases for faults that may also describe a call. They outweigh no symptom.
+    ambiguous: Phrases,
     pub(in crate::catalogue) negation: Negation,
     /// Each is a list of meanings, as in a cue, that together describe a situation without a scenario.
     pub(in crate::catalogue) unanswered: Vec<Vec<String>>,
@@ -80,7 +75,7 @@ impl Cues {
         let text: Vec<&str> = words.iter().map(|word| stem(word)).collect();
         let mut mentions = Vec::new();
         for (meaning, phrases) in &self.words {
-            let found = places_of_any(phrases, &text).into_iter();
+            let found = phrases.places(&text).into_iter();
             mentions.extend(found.map(|place| Mention { meaning, place }));
         }
         mentions.sort_by_key(|mention| mention.place.start);
@@ -99,38 +94,35 @@ impl Cues {
     }
 
     /// The ranking of a text, without the questions whose premise it does not state, or whose fault it denies.
-    /// A symptom ranks lower unless the text reports one.
+    /// The mood of the text decides how a symptom ranks.
     pub(super) fn rank(&self, text: &str) -> Ranking {
         let Affirmed { text, denied } = Affirmed::read(text, self);
-        let of_symptom = if self.is_reported(&text) { 1.0 } else { UNREPORTED }
-            * if self.is_hypothetical(&text) { HYPOTHETICAL } else { 1.0 };
-        index::rank(&text, |heading| match () {
-            () if heading.is_symptom() => of_symptom,
-            () if self.premises.get(heading.id).is_some_and(|premise| !self.names(&text, premise)) => 0.0,
-            () if denied.iter().any(|fault| self.is_about(heading, fault)) => 0.0,
-            () => 1.0,
-        })
+        let mut ranking = index::rank(&text, |heading| {
+            let lacks_premise =
+                self.premises.get(heading.id).is_some_and(|premise| !self.names(&text, premise));
+            heading.is_symptom()
+                || !lacks_premise && !denied.iter().any(|fault| self.is_about(heading, fault))
+        });
+        ranking.weigh_symptoms(self.mood(&text).symptom_weight());
+        ranking
     }
 
-    fn is_reported(&self, text: &str) -> bool {
-        has_any(&self.reports, text)
-    }
-
-    pub(super) fn is_hypothetical(&self, text: &str) -> bool {
-        has_any(&self.hypotheses, text) || self.is_bare_situation(text)
+    pub(super) fn mood(&self, text: &str) -> Mood {
+        let mut mood = self.mood.read(text);
+        mood.is_hypothetical |= self.is_bare_situation(text);
+        mood
     }
 
     /// Whether a text names a situation and nothing that follows from it, as in "all nodes restart".
     pub(super) fn is_bare_situation(&self, text: &str) -> bool {
         let words = words(text);
-        !self.is_reported(text) && says_no_more(&self.situations, &words, &self.mentions(&words))
+        !self.mood.read(text).is_reported && says_no_more(&self.situations, &words, &self.mentions(&words))
     }
 
     /// Whether a text says that something has happened, and a symptom fits it best.
     fn reports_symptom(&self, text: &str) -> bool {
-        self.is_reported(text)
-            && !self.is_hypothetical(text)
-            && self.rank(text).best().next().is_some_and(Heading::is_symptom)
+        let Mood { is_reported, is_hypothetical } = self.mood(text);
+        is_reported && !is_hypothetical && self.rank(text).best().next().is_some_and(Heading::is_symptom)
     }
 
     /// Whether the title of a question names this fault, or each of its cues does.
@@ -143,7 +135,7 @@ impl Cues {
 
     /// Whether a text has a phrase with this meaning.
     pub(in crate::catalogue) fn names(&self, text: &str, meaning: &str) -> bool {
-        self.words.get(meaning).is_some_and(|phrases| has_any(phrases, text))
+        self.words.get(meaning).is_some_and(|phrases| phrases.occur_in(text))
     }
 
     /// The scenario and the meanings of the first cue whose meanings pass the test.
@@ -166,7 +158,7 @@ impl Cues {
             around.any(|mention| is_in(&self.symptoms, mention.meaning) || is_property(mention))
         };
         let stems: Vec<&str> = words.iter().map(|word| stem(word)).collect();
-        let ambiguous = places_of_any(&self.ambiguous, &stems);
+        let ambiguous = self.ambiguous.places(&stems);
         let others: Vec<&Mention<'_>> =
             mentions.iter().filter(|mention| !is_symptom(&mention.place)).collect();
         let has_named_fault = |wanted: &[String]| {
@@ -222,29 +214,4 @@ fn fits(wanted: &[String], meanings: &[&str]) -> bool {
         Some(unwanted) => !meanings.contains(&unwanted),
         None => meanings.contains(&wanted.as_str()),
     })
-}
-
-fn has_any(phrases: &str, text: &str) -> bool {
-    !places_of_any(phrases, &Vec::from_iter(words(text).iter().map(|word| stem(word)))).is_empty()
-}
-
-/// Where the phrases of a list stand among the stems of a text, except within a phrase that begins with `!`.
-pub(super) fn places_of_any(phrases: &str, text: &[&str]) -> Vec<Range<usize>> {
-    let (exceptions, phrases): (Vec<&str>, Vec<&str>) =
-        phrases.split(',').partition(|phrase| phrase.trim_start().starts_with('!'));
-    let excepted: Vec<_> = exceptions.iter().flat_map(|phrase| places(phrase, text)).collect();
-    let found = phrases.iter().flat_map(|phrase| places(phrase, text));
-    found.filter(|place| !excepted.iter().any(|outer| is_within(place, outer))).collect()
-}
-
-/// Where a phrase stands among the stems of a text.
-pub(super) fn places(phrase: &str, text: &[&str]) -> Vec<Range<usize>> {
-    let phrase = words(phrase);
-    let phrase: Vec<&str> = phrase.iter().map(|word| stem(word)).collect();
-    let starts = (0..text.len()).filter(|at| !phrase.is_empty() && text[*at..].starts_with(&phrase));
-    starts.map(|at| at..at + phrase.len()).collect()
-}
-
-fn is_within(inner: &Range<usize>, outer: &Range<usize>) -> bool {
-    outer.start <= inner.start && inner.end <= outer.end
 }

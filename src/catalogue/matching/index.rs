@@ -72,10 +72,12 @@ pub(super) struct Ranking {
     pub(super) elsewhere: f32,
     /// Whether something speaks against the best entry, such as one of [`ACTORS`] that none of its texts has.
     pub(super) is_doubtful: bool,
+    /// Whether the best entry would have no clear lead without the mood of the text.
+    pub(super) is_narrow: bool,
 }
 
-/// `weight` is a factor for the score of each entry. With 0, the entry is left out.
-pub(super) fn rank(text: &str, weight: impl Fn(&Heading) -> f32) -> Ranking {
+/// Ranks the entries that pass the test.
+pub(super) fn rank(text: &str, competes: impl Fn(&Heading) -> bool) -> Ranking {
     let terms = terms(text);
     // The last one is for the other subjects.
     let mut sums = vec![0.0; HEADINGS.len() + 1];
@@ -96,15 +98,25 @@ pub(super) fn rank(text: &str, weight: impl Fn(&Heading) -> f32) -> Ranking {
     let score = |(sum, heading): (&f32, &'static Heading)| {
         let share = factor(terms.share, heading.share, OTHER_SHARE);
         let role = factor(asked_role, role_of(heading.en), OTHER_ROLE);
-        (cosine(*sum) * share * role * weight(heading), heading)
+        (cosine(*sum) * share * role, heading)
     };
-    let mut entries: Vec<_> =
-        sums.iter().zip(HEADINGS).map(score).filter(|(score, _)| *score > 0.0).collect();
+    let mut entries: Vec<_> = sums
+        .iter()
+        .zip(HEADINGS)
+        .map(score)
+        .filter(|(score, heading)| *score > 0.0 && competes(heading))
+        .collect();
     entries.sort_by(|(one, _), (other, _)| other.total_cmp(one));
     let mut actors =
         ACTORS.map(word).into_iter().filter(|actor| terms.weights.iter().any(|(term, _)| term == actor));
     let is_doubtful = actors.any(|actor| entries.first().is_some_and(|(_, best)| !has(best, actor)));
-    Ranking { entries, is_doubtful, familiar: familiar / all, elsewhere: cosine(sums[HEADINGS.len()]) }
+    Ranking {
+        entries,
+        is_doubtful,
+        is_narrow: false,
+        familiar: familiar / all,
+        elsewhere: cosine(sums[HEADINGS.len()]),
+    }
 }
 
 /// One word can turn an answer around. So an entry gets `other` if it says the opposite of the text.

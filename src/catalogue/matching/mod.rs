@@ -4,9 +4,12 @@
 //! opposite answer. No suite is read for that. `docs/internals/matching.md` has the method and its figures.
 
 mod affected;
+mod concepts;
 mod cues;
 mod index;
+mod mood;
 mod negation;
+mod phrases;
 mod share;
 mod store;
 mod store_role;
@@ -33,14 +36,18 @@ pub use wording::Wording;
 const NEAREST: usize = 3;
 /// How many entries are named if none is meant for certain.
 const CANDIDATES: usize = 5;
-/// The best entry is meant if its score is this many times that of the second. It needs the same lead on other subjects.
+/// The best entry is meant if its score is this many times that of the second.
+const ANSWER_LEAD_MIN: f32 = 1.3;
+/// The lead with which one subject fits a text better than another.
 const LEAD_MIN: f32 = 1.25;
+/// The lead that the best entry needs before the mood of the text has been weighed.
+const PLAIN_LEAD_MIN: f32 = 1.2;
 /// The [`Ranking::fit`] that an answer needs.
-const FIT_OF_ANSWER_MIN: f32 = 0.085;
+const FIT_OF_ANSWER_MIN: f32 = 0.09;
 /// With this [`Ranking::fit`], the wordings need no support from the rest of the text.
-const GOOD_FIT_MIN: f32 = 2.0 * FIT_OF_ANSWER_MIN;
+const GOOD_FIT_MIN: f32 = 0.2;
 /// With less [`Ranking::fit`], a text is about another subject.
-const FIT_MIN: f32 = 0.035;
+const FIT_MIN: f32 = 0.055;
 
 #[derive(Debug, PartialEq, Eq)]
 pub enum QueryResult {
@@ -173,6 +180,16 @@ impl Ranking {
         self.entries.get(place).map_or(0.0, |(score, _)| *score)
     }
 
+    /// Multiplies the scores of the symptoms. An entry that owes its lead to this is only a candidate.
+    fn weigh_symptoms(&mut self, weight: f32) {
+        let plain_best = self.best().next().filter(|_| self.score(0) >= PLAIN_LEAD_MIN * self.score(1));
+        for (score, _) in self.entries.iter_mut().filter(|(_, heading)| heading.is_symptom()) {
+            *score *= weight;
+        }
+        self.entries.sort_by(|(one, _), (other, _)| other.total_cmp(one));
+        self.is_narrow = self.entries.first().map(|(_, heading)| *heading) != plain_best;
+    }
+
     /// The highest score of the entries whose names pass the test.
     fn best_score(&self, is_wanted: impl Fn(&str) -> bool) -> f32 {
         let wanted = self.entries.iter().filter(|(_, heading)| is_wanted(heading.id));
@@ -190,8 +207,8 @@ impl Ranking {
 
     /// The entry that stands out.
     fn clear(&self) -> Option<&'static str> {
-        let stands_out = self.fit() >= FIT_OF_ANSWER_MIN && self.score(0) >= LEAD_MIN * self.score(1);
-        if !stands_out || self.is_doubtful {
+        let stands_out = self.fit() >= FIT_OF_ANSWER_MIN && self.score(0) >= ANSWER_LEAD_MIN * self.score(1);
+        if !stands_out || self.is_doubtful || self.is_narrow {
             return None;
         }
         self.best().next().map(|heading| heading.id)

@@ -8,7 +8,8 @@ use std::ops::Range;
 
 use serde::Deserialize;
 
-use super::cues::{Cues, Mention, places_of_any};
+use super::cues::{Cues, Mention};
+use super::phrases::Phrases;
 use super::terms::stem;
 use super::wording::Clauses;
 
@@ -17,12 +18,12 @@ use super::wording::Clauses;
 #[serde(deny_unknown_fields)]
 pub(in crate::catalogue) struct Negation {
     pub(in crate::catalogue) deniable: Vec<String>,
-    denials: String,
-    between: String,
+    denials: Phrases,
+    between: Phrases,
     pub(in crate::catalogue) subjects: Vec<String>,
-    joints: String,
-    weak: String,
-    contrasts: String,
+    joints: Phrases,
+    weak: Phrases,
+    contrasts: Phrases,
 }
 
 /// A question without the faults that it denies.
@@ -71,10 +72,10 @@ impl Negation {
 
     /// Where the negations stand that can deny a fault.
     fn places(&self, stems: &[&str]) -> Vec<Range<usize>> {
-        let contrasts = places_of_any(&self.contrasts, stems);
-        let mut places = places_of_any(&self.weak, stems);
+        let contrasts = self.contrasts.places(stems);
+        let mut places = self.weak.places(stems);
         places.retain(|place| contrasts.iter().any(|contrast| contrast.start > place.end));
-        places.extend(places_of_any(&self.denials, stems));
+        places.extend(self.denials.places(stems));
         places
     }
 
@@ -87,9 +88,9 @@ impl Negation {
     ) -> Vec<Range<usize>> {
         let subjects =
             mentions.iter().filter(|mention| self.subjects.iter().any(|name| name == mention.meaning));
-        let mut skipped = places_of_any(&self.between, stems);
+        let mut skipped = self.between.places(stems);
         skipped.extend(subjects.map(|subject| subject.place.clone()));
-        let joints = places_of_any(&self.joints, stems);
+        let joints = self.joints.places(stems);
         let faults = mentions.iter().filter(|mention| self.is_deniable(mention));
         let faults = Vec::from_iter(faults.map(|fault| fault.place.clone()));
         let (mut found, mut is_open) = (Vec::new(), true);

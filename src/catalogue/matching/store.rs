@@ -21,7 +21,7 @@ const CUED_SHARE_MIN: f32 = 0.5;
 const CONTESTED_SHARE_MIN: f32 = 0.85;
 /// The factor by which the scenario of a cue leads the best other entry. This makes it a clear match, provided
 /// that it has reached `CUED_SHARE_MIN`.
-const CUED_LEAD: f32 = 1.3;
+const CUED_LEAD: f32 = 1.5;
 /// The lead that an experiment needs if no cue confirms it.
 const UNCUED_LEAD_MIN: f32 = 1.4;
 
@@ -90,7 +90,7 @@ impl<'a> StoreCatalogue<'a> {
         let own = ranking.best_score(|id| self.index.experiment_of(id) == experiment);
         let is_contested = ranking.fit() >= GOOD_FIT_MIN && !self.index.cues.is_bare_situation(text);
         let share_min = if is_contested { CONTESTED_SHARE_MIN } else { CUED_SHARE_MIN };
-        let has_better_symptom = !self.index.cues.is_hypothetical(text)
+        let has_better_symptom = !self.index.cues.mood(text).is_hypothetical
             && ranking.entries.iter().any(|(score, other)| other.is_symptom() && *score > own);
         ranking.is_doubtful = own < share_min * best || has_better_symptom;
         ranking.entries.insert(0, (best * CUED_LEAD, cued));
@@ -116,6 +116,7 @@ impl<'a> StoreCatalogue<'a> {
         ranking.entries.sort_by(|(one, _), (other, _)| other.total_cmp(one));
         let mut experiments = BTreeSet::new();
         ranking.entries.retain(|(_, heading)| experiments.insert(self.index.experiment_of(heading.id)));
+        ranking.is_narrow = false;
         let has_wide_lead = ranking.score(0) >= UNCUED_LEAD_MIN * ranking.score(1);
         let (_, first) = ranking.entries.first_mut()?;
         let is_confirmed = Some(*first) == cued || (self.is_same(first.id) && has_wide_lead);

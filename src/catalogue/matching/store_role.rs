@@ -5,8 +5,9 @@
 use suite::scenario::{Hits, TargetRole};
 
 use super::affected::{Affected, affected_nodes};
-use super::cues::{Cues, places};
+use super::cues::Cues;
 use super::negation::Affirmed;
+use super::phrases::places;
 use super::terms::stem;
 use super::wording::{Clauses, Noun, are_joined, nearest, nouns};
 

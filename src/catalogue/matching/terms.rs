@@ -1,16 +1,22 @@
-//! Cuts English and Chinese text into the terms that are compared: words, pairs of words, and pieces of words.
+//! Cuts English and Chinese text into the terms that are compared: words, concepts, pairs of either, and pieces of words.
 //!
 //! Invariant: `build.rs` has this file too, so a question and a wording go the same way. An ending that is cut wrongly still
-//! matches itself. Deliberately absent: synonyms and stop words. The wordings have the former, and rarity weighs the latter.
+//! matches itself. There are no stop words, because rarity weighs them.
 
+use super::concepts::concepts;
 use super::share::{self, Share};
 
 /// The weights of the kinds of terms, beside 1 for a word or a Chinese character.
 const ENGLISH_PAIR: f32 = 0.5;
-const PIECE: f32 = 0.4;
+const CHINESE_PAIR: f32 = 0.8;
+const PIECE: f32 = 0.35;
+const CONCEPT: f32 = 1.5;
+const CONCEPT_PAIR: f32 = 0.5;
 const SHARE: f32 = 2.0;
 /// The letters of a piece. Pieces match a misspelt word, and `nextIndex` with `next index`.
 const PIECE_LETTERS: usize = 4;
+/// A concept is paired with those of this many following phrases.
+const PAIRED_PHRASES: usize = 4;
 
 /// The terms of a text.
 pub(super) struct Terms {
@@ -21,13 +27,13 @@ pub(super) struct Terms {
 
 pub(super) fn terms(text: &str) -> Terms {
     let mut words = words(text);
+    let mut weights = concept_terms(&words);
     let share = share::take(&mut words);
     let stems: Vec<&str> = words.iter().map(|word| stem(word)).collect();
-    let term = |parts: &[&str], weight| (hash(parts) as u32, weight);
-    let mut weights: Vec<(u32, f32)> = words.iter().map(|text| (word(text), 1.0)).collect();
+    weights.extend(words.iter().map(|text| (word(text), 1.0)));
     for pair in stems.windows(2) {
         let is_english = pair.iter().all(|word| word.is_ascii());
-        weights.push(term(&["pair", pair[0], pair[1]], if is_english { ENGLISH_PAIR } else { 1.0 }));
+        weights.push(term(&["pair", pair[0], pair[1]], if is_english { ENGLISH_PAIR } else { CHINESE_PAIR }));
     }
     for word in words.iter().filter(|word| word.is_ascii()).map(|word| format!("<{word}>")) {
         let ends = PIECE_LETTERS..=word.len();
@@ -41,6 +47,25 @@ pub(super) fn terms(text: &str) -> Terms {
     weights.sort_unstable_by_key(|(term, _)| *term);
     weights.dedup_by_key(|(term, _)| *term);
     Terms { weights, share }
+}
+
+/// The concepts, and their pairs. A pair has no order, because that differs between English and Chinese.
+fn concept_terms(words: &[String]) -> Vec<(u32, f32)> {
+    let (phrases, mut weights) = (concepts(words), Vec::new());
+    for (at, phrase) in phrases.iter().enumerate() {
+        for &one in *phrase {
+            weights.push(term(&["concept", one], CONCEPT));
+            let others = phrases[at + 1..].iter().take(PAIRED_PHRASES).copied().flatten();
+            for &other in others.filter(|other| **other != one) {
+                weights.push(term(&["near", one.min(other), one.max(other)], CONCEPT_PAIR));
+            }
+        }
+    }
+    weights
+}
+
+fn term(parts: &[&str], weight: f32) -> (u32, f32) {
+    (hash(parts) as u32, weight)
 }
 
 /// The term of one word.
@@ -60,7 +85,7 @@ pub(super) fn fingerprint(text: &str) -> u64 {
 }
 
 /// FNV-1a with 64 bits. Its upper half is folded into the lower one, which terms keep.
-fn hash(parts: &[&str]) -> u64 {
+pub(super) fn hash(parts: &[&str]) -> u64 {
     let mut hash = 0xcbf2_9ce4_8422_2325_u64;
     for part in parts {
         for byte in part.bytes().chain([0]) {

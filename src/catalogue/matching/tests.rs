@@ -200,6 +200,29 @@ fn a_report_gets_the_symptom_and_a_hypothesis_gets_the_question_about_its_cause(
 }
 
 #[test]
+fn synonyms_in_both_languages_have_the_same_concepts() {
+    let of = |text| concepts::concepts(&terms::words(text));
+    assert_eq!(of("the primary rebooted"), [["leader"], ["restart"]]);
+    assert_eq!(of("主节点重启了"), of("the primary rebooted"));
+    // The longest phrase counts, and the mere beginning of one does not.
+    assert_eq!(of("step down"), [["step-down"]]);
+    assert_eq!(of("step by step it went down"), [["crash"]]);
+}
+
+#[test]
+fn the_lexicon_lists_each_concept_once_and_no_phrase_twice_in_it() {
+    let mut names = std::collections::BTreeSet::new();
+    for (concept, phrases) in concepts::listed() {
+        assert!(names.insert(concept), "concepts.txt has two lines for {concept}");
+        let mut seen = std::collections::BTreeSet::new();
+        for phrase in phrases.split(',') {
+            assert!(!terms::words(phrase).is_empty(), "{concept} has an empty phrase");
+            assert!(seen.insert(terms::fingerprint(phrase)), "{concept} already matches `{phrase}`");
+        }
+    }
+}
+
+#[test]
 fn a_negation_reaches_only_the_faults_that_follow_it_in_its_clause() {
     let cues: Cues = crate::catalogue::data::items("index-cues.yaml", None).unwrap();
     for (text, left) in [

@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::fmt::Write as _;
 use std::path::Path;
-use std::{fs, io};
+use std::{fs, io, mem};
 
 use super::share::Share;
 use super::terms::{Terms, fingerprint, rarity, terms};
@@ -38,10 +38,10 @@ pub(crate) fn index(files: &[(String, String)], numbers: &str, wordings: &str, o
     entries.push(Entry { id: ELSEWHERE.to_owned(), ..Entry::default() });
     add_wordings(&mut entries, wordings)?;
     let numbers = add_numbers(&mut entries, numbers);
-    let texts: Vec<Vec<Terms>> = entries.iter().map(texts).collect();
+    let mut texts: Vec<Vec<Terms>> = entries.iter().map(texts).collect();
     // The other subjects have the last vector, and no heading.
     entries.pop();
-    let (table, postings) = vectors(&texts);
+    let (table, postings) = vectors(&mut texts);
     fs::write(out.join("terms.bin"), table)?;
     fs::write(out.join("postings.bin"), postings)?;
     fs::write(out.join("known.bin"), known(&entries, &numbers))?;
@@ -147,34 +147,59 @@ fn leaning(texts: &[Terms]) -> Option<Share> {
     leans(Share::Most, Share::Few).or(leans(Share::Few, Share::Most))
 }
 
+/// What is collected for one term.
+#[derive(Default)]
+struct Column {
+    term: u32,
+    /// How many texts have the term.
+    holders: u16,
+    /// Its weight in the entry that is being summed.
+    sum: f32,
+    postings: Vec<u8>,
+}
+
 /// The table of terms, and their postings.
-fn vectors(entries: &[Vec<Terms>]) -> (Vec<u8>, Vec<u8>) {
+fn vectors(entries: &mut [Vec<Terms>]) -> (Vec<u8>, Vec<u8>) {
     let count = entries.iter().map(Vec::len).sum::<usize>() as u32;
-    let mut all: HashMap<u32, (u16, Vec<u8>)> = HashMap::new();
-    for (term, _) in entries.iter().flatten().flat_map(|text| &text.weights) {
-        all.entry(*term).or_default().0 += 1;
+    // A build script is not optimised, so each term is looked up once, and is then replaced by the place of its column.
+    let (mut places, mut columns) = (HashMap::new(), Vec::new());
+    for (term, _) in entries.iter_mut().flatten().flat_map(|text| &mut text.weights) {
+        *term = *places.entry(*term).or_insert_with(|| {
+            columns.push(Column { term: *term, ..Column::default() });
+            columns.len() as u32 - 1
+        });
+        columns[*term as usize].holders += 1;
     }
     for (at, texts) in (0_u16..).zip(entries) {
-        let mut sum: BTreeMap<u32, f32> = BTreeMap::new();
+        let (mut used, mut total) = (Vec::new(), 0.0);
         for text in texts {
-            let weigh = |(term, weight): &(u32, f32)| (*term, weight * rarity(all[term].0.into(), count));
-            let weights: Vec<(u32, f32)> = text.weights.iter().map(weigh).collect();
-            let length = weights.iter().map(|(_, weight)| weight * weight).sum::<f32>().sqrt();
-            for (term, weight) in weights {
-                *sum.entry(term).or_default() += weight / length;
+            let mut squares = 0.0;
+            for (place, weight) in &mut text.weights {
+                *weight *= rarity(columns[*place as usize].holders.into(), count);
+                squares += *weight * *weight;
+            }
+            let length = f32::sqrt(squares);
+            for &(place, weight) in &text.weights {
+                let column = &mut columns[place as usize];
+                if column.sum == 0.0 {
+                    used.push(place as usize);
+                }
+                column.sum += weight / length;
+                total += weight / length;
             }
         }
-        let total: f32 = sum.values().sum();
-        for (term, weight) in sum {
-            let weight = ((weight / total).sqrt() * f32::from(u16::MAX)) as u16;
-            all.entry(term).or_default().1.extend([at.to_le_bytes(), weight.to_le_bytes()].as_flattened());
+        for place in used {
+            let Column { sum, postings, .. } = &mut columns[place];
+            let weight = ((mem::take(sum) / total).sqrt() * f32::from(u16::MAX)) as u16;
+            postings.extend_from_slice([at.to_le_bytes(), weight.to_le_bytes()].as_flattened());
         }
     }
+    columns.sort_unstable_by_key(|column| column.term);
     let (mut table, mut postings) = (Vec::new(), Vec::new());
-    for (term, (holders, list)) in BTreeMap::from_iter(all) {
-        postings.extend(list);
-        table.extend([term.to_le_bytes(), (postings.len() as u32).to_le_bytes()].as_flattened());
-        table.extend(holders.to_le_bytes());
+    for column in columns {
+        postings.extend(column.postings);
+        table.extend([column.term.to_le_bytes(), (postings.len() as u32).to_le_bytes()].as_flattened());
+        table.extend(column.holders.to_le_bytes());
     }
     (table, postings)
 }

@@ -208,16 +208,24 @@ fn linearizability_is_decided_by_the_rows_on_stale_reads_and_lost_writes() {
     }
 }
 
-/// With `--nocapture`, it prints the figures.
-#[test]
-fn the_words_of_builders_find_the_same_questions_with_and_without_a_store() {
+/// How the questions of a file have fared.
+#[derive(Debug, Default)]
+struct Figures {
+    right: usize,
+    first_candidate: usize,
+    missed: Vec<String>,
+    wrong: Vec<String>,
+    /// The questions that no entry fits, and that got no answer.
+    unanswered: usize,
+}
+
+/// Counts and prints the outcomes without a store, and with one. A line has the right entries or `-`, a tab, and the question.
+fn measure(file: &str) -> [Figures; 2] {
     let index = BlackBoxIndex::read().unwrap();
     let subject = subject(None);
     let catalogue = StoreCatalogue::new(&index, &subject).unwrap();
-    let file = include_str!("../../../../catalogue/matching/measured/builders.tsv");
-    let lines = Vec::from_iter(file.lines().filter_map(|line| line.split_once('\t')));
-    let (mut first, mut wrong) = ([0; 2], Vec::new());
-    for (labels, query) in &lines {
+    let mut sums = [Figures::default(), Figures::default()];
+    for (labels, query) in file.lines().filter_map(|line| line.split_once('\t')) {
         let is_right = |id: &str| {
             let experiment = |label| index.link(label).filter(|link| link.relation == Relation::Same);
             let is_measured_by = |label| experiment(label).is_some_and(|link| link.targets[0] == id);
@@ -233,18 +241,44 @@ fn the_words_of_builders_find_the_same_questions_with_and_without_a_store() {
         if let (Err(general), Err(on_store)) = (&general, &on_store) {
             assert_eq!(general, on_store, "{query}");
         }
-        for (count, outcome) in first.iter_mut().zip([general, on_store]) {
+        for (sum, outcome) in sums.iter_mut().zip([general, on_store]) {
             match outcome {
-                Ok(ids) if ids.iter().any(|id| is_right(id)) => *count += 1,
-                Ok(ids) => wrong.push(format!("{query} -> {ids:?}")),
-                Err(ids) => *count += usize::from(ids.first().is_some_and(|id| is_right(id))),
+                Ok(ids) if ids.iter().any(|id| is_right(id)) => sum.right += 1,
+                Ok(ids) => sum.wrong.push(format!("{query} -> {ids:?}")),
+                Err(_) if labels == "-" => sum.unanswered += 1,
+                Err(ids) if ids.first().is_some_and(|id| is_right(id)) => sum.first_candidate += 1,
+                Err(ids) => sum.missed.push(format!("{query} -> {ids:?}")),
             }
         }
     }
-    let (all, [general, on_store]) = (lines.len(), first);
-    println!("{all} questions: right answer or first candidate {general}, with a store {on_store}");
-    assert!(wrong.is_empty(), "{wrong:#?}");
-    assert!(10 * general.min(on_store) >= 9 * all, "{first:?} of {all}");
+    for (name, sum) in ["without a store", "with a store"].into_iter().zip(&sums) {
+        let Figures { right, first_candidate, missed, wrong, unanswered } = sum;
+        missed.iter().for_each(|line| println!("  missed: {line}"));
+        wrong.iter().for_each(|line| println!("  wrong: {line}"));
+        println!(
+            "{name}: right {right}, first candidate {first_candidate}, missed {}, wrong {}, rightly unanswered {unanswered}",
+            missed.len(),
+            wrong.len()
+        );
+    }
+    sums
+}
+
+#[test]
+#[ignore = "measures the file that RAFTCHECK_QUESTIONS names"]
+fn manual_measure_a_file_with_a_store() {
+    let path = std::env::var("RAFTCHECK_QUESTIONS").expect("RAFTCHECK_QUESTIONS names a file");
+    let [general, _] = measure(&std::fs::read_to_string(path).unwrap());
+    assert!(general.right + general.first_candidate > 0);
+}
+
+/// With `--nocapture`, it prints the figures.
+#[test]
+fn the_words_of_builders_find_the_same_questions_with_and_without_a_store() {
+    for sum in measure(include_str!("../../../../catalogue/matching/measured/builders.tsv")) {
+        assert!(sum.wrong.is_empty(), "{sum:#?}");
+        assert!(sum.right + sum.first_candidate >= 9 * sum.missed.len(), "{sum:#?}");
+    }
 }
 
 #[test]
