@@ -19,6 +19,8 @@ use super::terms::{stem, words};
 const FILLER: &str = "filler";
 /// A broad question may have this many words without a known meaning, such as the name of the store.
 const STRANGE_WORDS_MAX: usize = 1;
+/// A text is detailed if it has this many words without a known meaning.
+const DETAILED_WORDS_MIN: usize = 4;
 /// The usual length of a Chinese word.
 const CHARACTERS_PER_WORD: usize = 2;
 
@@ -113,6 +115,14 @@ impl Cues {
         mood
     }
 
+    /// Whether the cues know so few words of a text that its fault may be beside the point.
+    pub(super) fn is_detailed(&self, text: &str) -> bool {
+        let words = words(text);
+        let mentions = self.mentions(&words);
+        let is_known = |at: &usize| mentions.iter().any(|mention| mention.place.contains(at));
+        count_strange_words(&words, is_known) >= DETAILED_WORDS_MIN
+    }
+
     /// Whether a text names a situation and nothing that follows from it, as in "all nodes restart".
     pub(super) fn is_bare_situation(&self, text: &str) -> bool {
         let words = words(text);
@@ -203,10 +213,13 @@ fn says_no_more(wanted: &[String], words: &[String], mentions: &[Mention<'_>]) -
         .iter()
         .partition(|mention| mention.meaning == FILLER || wanted.iter().any(|name| name == mention.meaning));
     let is_own = |at: &usize| own.iter().any(|mention| mention.place.contains(at));
-    let length = |at: usize| if words[at].is_ascii() { CHARACTERS_PER_WORD } else { 1 };
-    let strange: usize = (0..words.len()).filter(|at| !is_own(at)).map(length).sum();
-    strange <= STRANGE_WORDS_MAX * CHARACTERS_PER_WORD
+    count_strange_words(words, is_own) <= STRANGE_WORDS_MAX
         && other.iter().all(|mention| mention.place.clone().all(|at| is_own(&at)))
+}
+
+fn count_strange_words(words: &[String], is_known: impl Fn(&usize) -> bool) -> usize {
+    let length = |at: usize| if words[at].is_ascii() { CHARACTERS_PER_WORD } else { 1 };
+    (0..words.len()).filter(|at| !is_known(at)).map(length).sum::<usize>().div_ceil(CHARACTERS_PER_WORD)
 }
 
 fn fits(wanted: &[String], meanings: &[&str]) -> bool {

@@ -99,7 +99,7 @@ pub fn find(query: &str) -> QueryResult {
 
 fn find_by(query: &str, matcher: &dyn Matcher) -> QueryResult {
     let query = query.trim();
-    if let Some(heading) = Heading::of(&query.to_lowercase()) {
+    if let Some(heading) = Heading::of(query.to_lowercase().trim_end_matches(".yaml")) {
         return QueryResult::Named(heading.id);
     }
     if let Some((source, number)) = numbered(query) {

@@ -141,6 +141,10 @@ impl Matcher for StoreCatalogue<'_> {
             general.is_doubtful = true;
             return general;
         }
+        // In a detailed text, the word of a fault must not settle what the wordings leave open.
+        if general.clear().is_none() && self.index.cues.is_detailed(text) {
+            return general;
+        }
         // Its answer would be that experiment, which the words have not confirmed.
         general.is_doubtful |= self.is_same(first.id);
         self.experiment(text, &wording).unwrap_or(general)
