@@ -29,7 +29,8 @@ ready:  { get: /status }
 leader: { get: /status, value: /role, has: leader }
 
 # The gate needs `status` to test six of the rules of Raft.
-# status: { get: /status, term: /term, commit: /commit_index, last-index: /last_index }
+# status: { get: /status, term: /term, commit: /commit_index,
+#           last-index: /last_index }
 
 # Optional: with these, faults are injected during elections and snapshots, and
 # more checks judge your nodes. `try` proposes the line for `logs` if it knows

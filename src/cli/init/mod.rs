@@ -117,6 +117,7 @@ fn for_tutorial(template: &str) -> String {
         )
         .replace("start: ./server ", "start: python3 kv.py ")
         .replace("# status: ", "status: ")
+        .replace("#           last-index: ", "          last-index: ")
 }
 
 /// Adds the mark, and leaves the file's name out of the commands in its comments.
