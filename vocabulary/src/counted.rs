@@ -1,7 +1,7 @@
 //! Counts with the word for what was counted.
 
 /// Formats a count with its noun: "3 votes", "1 vote", "1 term with a leader". `things` is the plural. For a
-/// count of 1, its first word that ends in s is made singular. A remark after a comma stays as it is.
+/// count of 1, its first noun that ends in s is made singular. A remark after a comma stays as it is.
 pub fn counted(count: u64, things: &str) -> String {
     if count != 1 {
         return format!("{count} {things}");
@@ -9,7 +9,7 @@ pub fn counted(count: u64, things: &str) -> String {
     let mut plural = true;
     let (things, remark) = things.split_at(things.find(',').unwrap_or(things.len()));
     let words = things.split(' ').map(|word| match word.strip_suffix('s') {
-        Some(stem) if plural => {
+        Some(stem) if plural && !word.ends_with("ous") => {
             plural = false;
             let stem = stem.strip_suffix('e').filter(|stem| stem.ends_with("ss")).unwrap_or(stem);
             stem.strip_suffix("ie").map_or_else(|| stem.to_owned(), |stem| format!("{stem}y"))
@@ -34,6 +34,7 @@ mod tests {
             ("terms with a leader", "1 term with a leader"),
             ("updates by holders of locks", "1 update by holders of locks"),
             ("writes, each within 0.1 s", "1 write, each within 0.1 s"),
+            ("suspicious log lines", "1 suspicious log line"),
             ("recovery", "1 recovery"),
         ] {
             assert_eq!(counted(1, things), singular);
