@@ -138,7 +138,9 @@ fn a_violation_in_the_measurement_counts_in_any_order_of_the_suites() {
     for suites in ["kill partition", "partition kill"] {
         let marks = Place::new();
         let place = with_other_first_cluster(&marks, "BUGS=forgets");
-        let done = place.typed(&format!("run {suites} --store store.yaml --for 6s --out runs")).exits(1);
+        // `kill` has one fault in this time. With this seed, it hits the leader, so that the run is not vacuous.
+        let run = format!("run {suites} --store store.yaml --for 6s --seed 5 --out runs");
+        let done = place.typed(&run).exits(1);
         done.prints("FAIL failover-measurement").prints("2 of 3 runs as expected");
         place.typed("summary runs").prints("2 of 3 runs as expected");
     }

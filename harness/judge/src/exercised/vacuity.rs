@@ -56,8 +56,8 @@ pub(crate) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised
         return Some(why_no_retry(record.retries));
     }
     (plan.demands.leader_change && exercised.leader_changes == Some(0)).then(|| {
-        "the suite takes the leader out, and no other node ever took over. If your store needs longer for that, state \
-         `failover:` in its file"
+        "the suite takes the leader out, and no other node ever took over. Run it for longer, or state `failover:` in the \
+         store file if a failover takes long"
             .to_owned()
     })
 }
