@@ -656,8 +656,8 @@ rules:
         only-if: last_index
         within: 2s
         else: []
+      # `last-index` may count entries that are not on the disk yet, and the kill would take those away.
       - wait: 1s
-        unless: last_index
       - kill: Old
       # The rival gets an entry of a later term, which it keeps to itself.
       - fault: { network: { target: One, direction: outgoing, delay: 0.15 failovers } }
