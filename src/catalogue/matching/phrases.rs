@@ -8,7 +8,7 @@ use serde::Deserialize;
 
 use super::terms::{stem, words};
 
-/// It is written with commas between its phrases. Within a phrase that begins with `!`, the others do not count.
+/// A list of phrases, written with commas between them. A phrase that begins with `!` is an exception: no match within it counts.
 #[derive(Debug, Default, Deserialize)]
 #[serde(from = "String")]
 pub(in crate::catalogue) struct Phrases {

@@ -153,7 +153,7 @@ struct Column {
     term: u32,
     /// How many texts have the term.
     holders: u16,
-    /// Its weight in the entry that is being summed.
+    /// The term's weight in the entry whose texts are being summed.
     sum: f32,
     postings: Vec<u8>,
 }
