@@ -22,6 +22,12 @@ logs:
 }
 
 #[test]
+fn a_log_pattern_is_named_also_if_no_pattern_has_matched() {
+    let run = twin("echo").store("logs: { events: { follower: never printed } }").run().exits(0);
+    run.notes("matched an event of `logs`").notes("matched the event `follower` of `logs`");
+}
+
+#[test]
 fn a_role_that_prints_nothing_is_not_covered_by_another() {
     let roles = "roles:
   quiet: { nodes: 1, start: sleep 1000, logs: { never: PANIC } }

@@ -51,15 +51,15 @@ fn key(name: &str, role: &RoleFacts) -> String {
 fn of_patterns(role: &RoleFacts, seen: &[LogEvent]) -> Vec<String> {
     const ADVICE: &str = "`raftcheck try` shows what the patterns find";
     let logs = key("logs", role);
-    if seen.is_empty() && role.logs.events().next().is_some() {
-        return vec![format!("no line of the logs matched an event of {logs}. {ADVICE}")];
-    }
+    let of_all = (seen.is_empty() && role.logs.events().next().is_some())
+        .then(|| format!("no line of the logs matched an event of {logs}. {ADVICE}"));
     let built_in: Vec<(LogEvent, String)> =
         shipped::ALL.iter().filter_map(|set| shipped::find(set.name)).flat_map(|set| set.events).collect();
     let unseen = role.logs.events().filter(|own| !seen.contains(&own.0) && !built_in.contains(own));
     let names: BTreeSet<&str> = unseen.map(|(event, _)| event.name()).collect();
     let remark = |name| format!("no line of the logs matched the event `{name}` of {logs}. {ADVICE}");
-    names.into_iter().map(remark).collect()
+    // The gate takes a pattern for matched if a run has no remark on it, so each is named even if none has matched.
+    of_all.into_iter().chain(names.into_iter().map(remark)).collect()
 }
 
 fn of_logs(role: &RoleFacts, sources: &[&ReportSource]) -> Option<String> {
