@@ -91,6 +91,7 @@ pub use promise::{read_after_write_note, weaker_promise};
 pub use recovery::{Recovery, describe_silence, is_in_doubt, is_outage_confirmed};
 pub use reported::assertions::{FailedAssertion, failed_assertions};
 pub use reported::reports;
+pub use restores::Restores;
 pub use rule::{RuleOutcome, RuleVerdict};
 use rundir::layout::RunDir;
 use rundir::plan::Plan;

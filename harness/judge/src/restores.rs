@@ -22,14 +22,14 @@ const GUEST_PROCESSES_FROM: u64 = 400_000_000;
 
 /// The times that restores have taken back, in their order.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Restores {
+pub struct Restores {
     periods: Vec<RangeInclusive<Nanos>>,
     /// Why a restore may be incomplete. Its period has no end.
     pub(crate) failure: Option<String>,
 }
 
 impl Restores {
-    pub(crate) fn read(dir: &RunDir, spans: &[FaultSpan]) -> Self {
+    pub fn read(dir: &RunDir, spans: &[FaultSpan]) -> Self {
         let ledger = dir.ledger_entries().unwrap_or_default();
         let is_action = |span: &FaultSpan, name: &str| {
             let mut own = ledger.iter().filter(|entry| Some(entry.id.0) == span.id);
@@ -64,11 +64,11 @@ impl Restores {
         restores
     }
 
-    pub(crate) fn is_empty(&self) -> bool {
+    pub fn is_empty(&self) -> bool {
         self.periods.is_empty()
     }
 
-    pub(crate) fn takes_back(&self, from: Nanos, to: Nanos) -> bool {
+    pub fn takes_back(&self, from: Nanos, to: Nanos) -> bool {
         self.periods.iter().any(|period| from <= *period.end() && to >= *period.start())
     }
 

@@ -175,13 +175,29 @@ pub(super) fn restore() -> Pair {
         "heal: lost",
         &writes(5),
     ];
-    let store = twin("register, mix: { read: 1, write: 4 }, write-once: 80%")
+    let store = store_with_backups().steps(&steps);
+    Pair::new(store.clone(), store.bugs("old-backup"), "lost-commits")
+}
+
+/// Only the audit deletes keys here.
+pub(super) fn audited_restore() -> Pair {
+    let steps = [
+        "action: { name: backup, target: n1, for: 0s }",
+        "wait: write",
+        "fill: { writes: 20 }",
+        "restore-backup: {}",
+        "wait: write",
+    ];
+    let store = store_with_backups().suite("audit: { keys: 30 }").faults(&steps);
+    Pair::new(store.clone(), store.bugs("backup-revives"), "audit: VIOLATED")
+}
+
+fn store_with_backups() -> Twin {
+    twin("register, mix: { read: 1, write: 4 }, write-once: 80%")
         .store(LEADER)
         .environment("BACKUP: '{shared}/backup'")
         .action("backup: { post: /backup/take }")
         .action("restore: { post: /backup/restore, failed: 421 }")
-        .steps(&steps);
-    Pair::new(store.clone(), store.bugs("old-backup"), "lost-commits")
 }
 
 #[test]

@@ -126,6 +126,7 @@ fn pair_of_application() -> Vec<Case> {
         ("equal-invariant", application::equal_invariant()),
         ("retries", application::retries()),
         ("writes-after-backup", application::restore()),
+        ("audit-after-backup", application::audited_restore()),
     ];
     pairs.into_iter().flat_map(|(name, pair)| pair.cases(name, |_| true)).collect()
 }

@@ -18,6 +18,7 @@ use std::time::Duration;
 use checker::history::{Key, Op, Value};
 use cluster::cluster::Cluster;
 use cluster::control::ClusterControl;
+use judge::Restores;
 use parking_lot::{Mutex, MutexGuard};
 use replicas::Tour;
 use rundir::audit::{AuditRecord, Change};
@@ -103,6 +104,7 @@ impl Auditor {
     ) -> Option<AuditRecord> {
         let dir = &probes.dir.clone();
         let mut spans = dir.fault_spans();
+        let restores = Restores::read(dir, &spans);
         spans.retain(|span| !matches!(span.outcome, FaultOutcome::Skipped { .. }));
         let sample = {
             let mut keys = self.keys();
@@ -113,6 +115,7 @@ impl Auditor {
             if let Some(at) = clock_fault.filter(|_| self.facts.converges_ns.is_some()) {
                 keys.record.keys.retain(|_, known| known.change == Change::Write || known.end < at);
             }
+            keys.record.keys.retain(|_, known| !restores.takes_back(known.start, known.end));
             let troubles: Vec<_> = spans.iter().map(|span| span.start).chain(keys.failures.clone()).collect();
             sample::choose(&keys.record.keys, &troubles, self.settings.reads as usize)
         };
@@ -127,8 +130,11 @@ impl Auditor {
             }
             probes.wait.with("auditing the replicas", tour.finish(rest)).await?;
         }
-        let removal = self.committed_removal(dir, &spans);
-        probes.wait.with("auditing the members", self.read_member_lists(removal, &spans)).await?;
+        // A restore may bring back the members of its backup, or those of the first start.
+        if restores.is_empty() {
+            let removal = self.committed_removal(dir, &spans);
+            probes.wait.with("auditing the members", self.read_member_lists(removal, &spans)).await?;
+        }
         Some(self.keys().record.clone())
     }
 
