@@ -137,9 +137,14 @@ fn a_start_that_does_not_wait_excuses_only_its_own_process() {
         .prints("nodes-stay-up: VIOLATED");
 }
 
+/// Its log has a snapshot only in runs that restart the node, and it never has a transfer.
 fn single_node() -> Place {
-    let store = twin("register").functions(&["read", "write", "add", "members"]);
-    store.store("  limits: { rate: 50/s, clients: 2, op-timeout: 5s }\nnodes: 1\nrecovery: 30s").place()
+    twin("register")
+        .functions(&["read", "write", "add", "members"])
+        .before_start("[ ! -e $DATA/started ] || echo restored; touch $DATA/started")
+        .store("  limits: { rate: 50/s, clients: 2, op-timeout: 5s }\nnodes: 1\nrecovery: 30s")
+        .store("logs: { events: { snapshot: restored, transfer: never printed } }")
+        .place()
 }
 
 const GATE: &str = "run --store store.yaml --for 5s --jobs 2 --out runs";
@@ -158,6 +163,9 @@ fn a_green_gate_lists_its_gaps_in_every_format() {
 
     let gaps = names(&document["gate"]["not_tested"], "what");
     assert!(["rule vote", "suite partition"].iter().all(|gap| gaps.contains(&gap.to_string())), "{gaps:?}");
+    let reasons = names(&document["gate"]["not_tested"], "why");
+    let unmatched = Vec::from_iter(reasons.iter().filter(|why| why.contains("no line of the logs matched")));
+    assert!(matches!(unmatched[..], [why] if why.contains("`transfer`")), "{reasons:?}");
     let junit = fs::read_to_string(place.path().join("junit.xml")).unwrap();
     assert_eq!(junit.matches("<skipped").count(), gaps.len(), "{junit}");
     let summary = place
