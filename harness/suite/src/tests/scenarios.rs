@@ -119,8 +119,8 @@ fn most_scenarios_fit_any_store() {
     let all = shipped().len();
     let usual = vocabulary();
     // The first start of the bundled node has a command of its own, so it is not crashed. Its members are given by address,
-    // and it cannot renew a lease. It has no transactions for the two scenarios on isolation, and no old version.
-    assert_eq!(fitting(Replaced::default(), &usual), all - 6);
+    // and it cannot renew a lease. It has no transactions for the two scenarios on isolation, no old version and no backup.
+    assert_eq!(fitting(Replaced::default(), &usual), all - 7);
     assert!(fitting(Replaced::store("etcd-gateway"), &usual) >= 45);
     for store in ["zookeeper", "nats", "redis-sentinel", "valkey-cluster", "patroni"] {
         assert!(fitting(Replaced::store(store), &usual) >= 35, "{store}");
