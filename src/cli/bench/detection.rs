@@ -299,6 +299,12 @@ fn searches(args: &Args, value: &str, setup: &Setup, seed: u64) -> Result<Vec<Se
         let finding = summary.findings.first();
         let fails_control =
             finding.map_or(Ok(false), |finding| fails_on_correct_node(finding, &subject, value, &pool))?;
+        if fails_control {
+            let folder = util::shell::path(&out.keep());
+            report::terminal::note(&format!(
+                "warning: the correct node fails the suite that was found for `{value}`. Its runs are in {folder}"
+            ));
+        }
         let finding = finding.filter(|_| !fails_control);
         searched.push(Searched {
             seconds: finding.map_or(f64::INFINITY, |finding| finding.after_seconds),
