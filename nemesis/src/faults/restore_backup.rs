@@ -1,4 +1,4 @@
-//! Wipes all nodes, and restores the last completed backup. The store file needs the actions `backup` and `restore`.
+//! Wipes all nodes, and restores the last backup, which must have been completed. The store file needs the actions `backup` and `restore`.
 //!
 //! ```yaml
 //! - restore-backup: {}
