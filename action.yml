@@ -41,7 +41,7 @@ runs:
         # In a container, the expression `runner.temp` is a path of the host.
         echo "folder=$RUNNER_TEMP/raftcheck" >>"$GITHUB_OUTPUT"
     - id: cache
-      uses: actions/cache/restore@v5
+      uses: actions/cache/restore@v6
       with:
         path: ${{ steps.source.outputs.folder }}
         key: ${{ steps.source.outputs.key }}
@@ -50,7 +50,7 @@ runs:
       run: '"$GITHUB_ACTION_PATH/packaging/compile" "$RUNNER_TEMP/raftcheck"'
     # It is saved now, so that a job which finds a bug keeps the program too.
     - if: steps.cache.outputs.cache-hit != 'true'
-      uses: actions/cache/save@v5
+      uses: actions/cache/save@v6
       with:
         path: ${{ steps.source.outputs.folder }}
         key: ${{ steps.source.outputs.key }}
@@ -68,7 +68,7 @@ runs:
       shell: bash
       run: echo "folder=$(mktemp -d "$RUNNER_TEMP/raftcheck-parts-XXXXXX")" >>"$GITHUB_OUTPUT"
     - if: inputs.merge == 'true'
-      uses: actions/download-artifact@v7
+      uses: actions/download-artifact@v8
       with:
         pattern: ${{ inputs.name }}-part-*
         path: ${{ steps.parts.outputs.folder }}
@@ -88,7 +88,7 @@ runs:
         echo "$RUNNER_TEMP/raftcheck/bin" >>"$GITHUB_PATH"
         PATH="$RUNNER_TEMP/raftcheck/bin:$PATH" "$GITHUB_ACTION_PATH/packaging/gate"
     - if: ${{ !cancelled() && steps.gate.outputs.runs != '' }}
-      uses: actions/upload-artifact@v6
+      uses: actions/upload-artifact@v7
       with:
         name: ${{ steps.gate.outputs.name }}
         # A job that is run again replaces its part. In the first attempt, two jobs with one part are a mistake.

@@ -18,7 +18,7 @@ jobs:
       image: rust:1.100-bookworm
       options: --privileged --init
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - run: rustup component add clippy rustfmt
       - name: Let ordinary users create namespaces

@@ -13,7 +13,7 @@ jobs:
       DEBFULLNAME: ${{ vars.DEBFULLNAME }}
       DEBEMAIL: ${{ vars.DEBEMAIL }}
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: { persist-credentials: false }
       - run: rustup toolchain install 1.100 --profile minimal --no-self-update && rustup default 1.100
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0

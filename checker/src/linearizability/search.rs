@@ -269,7 +269,7 @@ struct Configuration {
     base: u32,
     /// Bit `i`: the completed call `base + i` is placed. Bit 0 is clear, and so is the last bit of the last word's
     /// tail, so that equal sets are equal vectors.
-    window: SmallVec<[u64; 2]>,
+    window: SmallVec<u64, 2>,
     /// The classes of the unknown calls that were used, in order, one entry for each use.
     used: Vec<u32>,
 }
@@ -327,7 +327,7 @@ enum Move {
     Unknown(usize, u32),
 }
 
-type Calls = SmallVec<[usize; 8]>;
+type Calls = SmallVec<usize, 8>;
 
 /// A configuration on the current path, and the choices not yet tried there, the best last.
 struct Frame {
@@ -477,7 +477,7 @@ impl Search<'_, '_, '_> {
                 open.push(call);
             }
         }
-        open.retain(|&mut call| calls[done[call]].call <= horizon);
+        open.retain(|&call| calls[done[call]].call <= horizon);
         (open, horizon)
     }
 
