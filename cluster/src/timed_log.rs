@@ -9,6 +9,7 @@ use std::io::{self, Write};
 use std::path::Path;
 use std::time::{Duration, Instant};
 
+use stores::secrets;
 use stores::system::NodeId;
 
 /// The name of the file in the directory of a node.
@@ -213,7 +214,7 @@ impl TimedLog {
         let head =
             format!("{:4}.{:06} {} {} ", since.as_secs(), since.subsec_micros(), self.node, kind.word());
         let mut bytes = Vec::new();
-        for line in lines.iter().map(AsRef::as_ref) {
+        for line in lines.iter().map(|line| secrets::of_process().mask(line.as_ref())) {
             bytes.extend(head.as_bytes());
             // The name of a file may hold a line feed.
             let text = line.iter().take(TEXT_BYTES_MAX);

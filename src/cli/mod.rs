@@ -23,7 +23,6 @@ mod kept_suites;
 mod list;
 mod model;
 mod overview;
-mod private_settings;
 mod profile;
 mod reference;
 mod run;
@@ -215,10 +214,9 @@ pub fn command() -> clap::Command {
 /// Parses the arguments and carries the command out.
 pub fn main() -> Exit {
     runs::interrupt::stop_ignoring_ctrl_c();
-    let command = private_settings::refer_to_environment(Cli::command());
-    let command = help::arrange(command, help::Length::asked_by(std::env::args_os()));
+    let command = help::arrange(Cli::command(), help::Length::asked_by(std::env::args_os()));
     let exit = match command.try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
-        Ok(cli) => carry_out(cli).unwrap_or_else(failure::print),
+        Ok(cli) => util::panics::contain(|| carry_out(cli)).flatten().unwrap_or_else(failure::print),
         // The user asked for help or for the version.
         Err(error) if !error.use_stderr() => {
             stdout::note(error.print());
@@ -244,6 +242,9 @@ fn carry_out(cli: Cli) -> Result<Exit, Failure> {
     if matches!(cli.command, Command::Node(_) | Command::DesignNode(_) | Command::Record(_)) {
         // These run an event loop on this thread.
         util::allocator::reuse_small_blocks();
+    }
+    if matches!(cli.command, Command::Record(_) | Command::InsideTry(_)) {
+        ::stores::secrets::receive()?;
     }
     let _busy = cli.command.activity().map(terminal::busy);
     match cli.command {

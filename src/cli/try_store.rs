@@ -113,11 +113,12 @@ fn read(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Result<suite
 
 fn carry_out(directory: &Path, suite: &suite::Suite) -> std::io::Result<Exit> {
     rundir::plan::write_system(&directory.join(preflight::SYSTEM), &suite.system)?;
-    let mut child = Command::new(runner().executable()?)
+    let mut command = Command::new(runner().executable()?);
+    runner().pass_secrets(&suite.system, &mut command)?;
+    let mut child = command
         .arg("inside-try")
         .arg(directory)
         .args(["--parent".to_owned(), std::process::id().to_string()])
-        .stdin(Stdio::null())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .process_group(0)
@@ -126,12 +127,14 @@ fn carry_out(directory: &Path, suite: &suite::Suite) -> std::io::Result<Exit> {
     let said = child.stdout.take();
     let errors = child.stderr.take();
     let errors = std::thread::spawn(|| lines(errors).collect::<Vec<_>>());
-    lines(said).for_each(|line| terminal::print(&format!("{line}\n")));
+    let secrets = runner().secrets(&suite.system);
+    lines(said).for_each(|line| terminal::print(&format!("{}\n", secrets.mask_text(&line))));
     // An error ends the trial, so it belongs below the last entry.
-    errors.join().unwrap_or_default().iter().for_each(|line| terminal::note(line));
+    errors.join().unwrap_or_default().iter().for_each(|line| terminal::note(&secrets.mask_text(line)));
     let status = child.wait()?;
     drop(registered);
-    runner().scrub(&suite.system, directory)?;
+    runner().mask_files(&suite.system, directory)?;
+    runs::free_zeros(directory);
     terminal::print(&format!("\n  logs      {}\n", files::shown(&directory.join("nodes"))));
     let log = directory.join(preflight::LOG);
     if log.metadata().is_ok_and(|log| log.len() > 0) {

@@ -30,6 +30,7 @@ pub mod repair;
 pub mod roles;
 pub mod rules;
 pub mod search;
+pub mod secrets;
 pub mod stop;
 pub mod storage;
 pub mod system;

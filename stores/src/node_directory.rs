@@ -35,9 +35,13 @@ pub fn of_node(run_dir: &Path, node: NodeId) -> PathBuf {
 
 /// Whether an entry of a node's directory belongs to the harness.
 pub fn is_of_harness(name: &OsStr) -> bool {
+    is_record(name) || [CERTIFICATES, "copies", "container"].iter().any(|own| name == *own)
+}
+
+/// Whether an entry of a node's directory is a log, a trace or a file of assertions, which the judge reads.
+pub fn is_record(name: &OsStr) -> bool {
     let name = name.to_string_lossy();
     [ASSERTIONS_FILES, "timed.log"].iter().chain(&OUTPUTS).any(|start| name.starts_with(start))
-        || [CERTIFICATES, "copies", "container"].contains(&&*name)
 }
 
 /// The path at which the harness's entries of this directory are found now.

@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use vocabulary::visible;
 
-use crate::environment;
 use crate::ids::NodeId;
+use crate::secrets;
 
 /// How every error of a client program begins that is no answer of the store.
 pub const CLIENT_PROGRAM: &str = "the client program";
@@ -86,9 +86,9 @@ impl fmt::Display for Obstacle {
     }
 }
 
-/// A text from outside as one short line, without the private values of the environment.
+/// A text from outside as one short line, without secrets.
 pub fn excerpt(text: &str) -> String {
-    let text = environment::mask(text);
+    let text = secrets::mask(text);
     let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
     let mut characters = lines.flat_map(|line| " ".chars().chain(line.chars())).skip(1);
     let start: String = characters.by_ref().take(EXCERPT).collect();

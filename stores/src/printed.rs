@@ -1,7 +1,7 @@
 //! What a program on this host prints: its first and last lines for messages, and the log of client programs.
 //!
 //! Invariant: a program never waits for its reader, and however much it prints, memory and log stay bounded.
-//! These programs have the user's environment, so its private values are masked in each line.
+//! Secrets are masked in each line.
 
 use std::collections::VecDeque;
 use std::fs::File;
@@ -12,7 +12,7 @@ use std::time::Duration;
 use parking_lot::{Condvar, Mutex, MutexGuard};
 use vocabulary::visible;
 
-use crate::environment;
+use crate::secrets;
 
 /// How many bytes all client programs of a run may write to its log.
 const LOG_LIMIT: usize = 16 << 20;
@@ -95,7 +95,7 @@ impl Printed {
             let mut output = BufReader::new(output);
             let mut line = Vec::new();
             while output.by_ref().take(MASKED_MAX).read_until(b'\n', &mut line).is_ok_and(|read| read > 0) {
-                for piece in environment::secrets().mask(&line).chunks(LINE_MAX) {
+                for piece in secrets::of_process().mask(&line).chunks(LINE_MAX) {
                     each(piece);
                     shared.keep(String::from_utf8_lossy(piece).trim_end());
                 }

@@ -18,6 +18,7 @@ use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
 use nix::sys::stat::{Mode, fchmod};
 use parking_lot::{Mutex, MutexGuard};
+use stores::secrets::{self, Secrets};
 
 use crate::log_limit::LimitedLog;
 use crate::spawn;
@@ -34,6 +35,8 @@ const DIRECT_LIMIT: ReadLimit = ReadLimit { batch: 4 << 20, backlog: 4 << 20 };
 /// After copying less than this, the copier pauses, so that a node does not wake it for each line.
 const BATCH_BYTES: usize = 4 << 10;
 const BATCH_PAUSE: Duration = Duration::from_micros(500);
+/// A longer line is masked in pieces.
+const HELD_BYTES_MAX: usize = 4 << 20;
 
 /// The two streams of one host, over all its starts.
 #[derive(Clone, Debug)]
@@ -58,6 +61,8 @@ struct Stream {
     /// The end of the known part of the file.
     cursor: Cursor,
     limit: LimitedLog,
+    /// The beginning of a line, which waits for its rest because a secret may span both.
+    held: Vec<u8>,
     is_line_open: bool,
     unread: Arrived,
     has_reader: bool,
@@ -92,6 +97,8 @@ impl NodeOutput {
             let mut stream = locked(stream);
             stream.copy();
             stream.pipe = None;
+            let rest = std::mem::take(&mut stream.held);
+            stream.store(&secrets::of_process().mask(&rest));
             if stream.is_line_open {
                 stream.store(b"\n");
             }
@@ -182,6 +189,7 @@ impl Stream {
             file: None,
             cursor: Cursor::default(),
             limit: LimitedLog::new(path.to_owned()),
+            held: Vec::new(),
             is_line_open: false,
             unread: Arrived::default(),
             has_reader: false,
@@ -202,7 +210,7 @@ impl Stream {
             self.reopen();
         }
         if !bytes.is_empty() {
-            self.store(&bytes);
+            self.store_masked(&bytes, secrets::of_process());
             if self.keeps_unread() {
                 self.unread.piped.extend(&bytes);
             }
@@ -250,6 +258,21 @@ impl Stream {
     /// Whether the path still leads to the open file, whose metadata is `own`.
     fn is_in_place(&self, own: Option<fs::Metadata>) -> bool {
         own.zip(fs::symlink_metadata(&self.path).ok()).is_some_and(|(own, there)| own.ino() == there.ino())
+    }
+
+    fn store_masked(&mut self, bytes: &[u8], secrets: &Secrets) {
+        if secrets.longest().is_none() {
+            return self.store(bytes);
+        }
+        self.held.extend(bytes);
+        let whole = match bytes.iter().rev().position(|byte| *byte == b'\n') {
+            Some(open) => self.held.len() - open,
+            None if self.held.len() > HELD_BYTES_MAX => self.held.len(),
+            None => return,
+        };
+        let rest = self.held.split_off(whole);
+        let lines = std::mem::replace(&mut self.held, rest);
+        self.store(&secrets.mask(&lines));
     }
 
     /// Appends to the file. A full disk loses no line for the checks.
@@ -371,6 +394,18 @@ mod tests {
         let [Arrived { piped, direct, .. }, _] = output.take();
         let direct: Vec<u8> = direct.into_iter().flat_map(|growth| growth.bytes).collect();
         assert_eq!((&piped[..], &direct[..]), (&b"piped\n"[..], &b"longer than before\n"[..]));
+    }
+
+    #[test]
+    fn a_secret_that_arrives_in_two_pieces_never_reaches_the_file() {
+        let directory = tempfile::tempdir().unwrap();
+        let output = output_in(directory.path());
+        let _pipes = output.open().unwrap();
+        let secrets = Secrets::new(&[("sesame".to_owned(), "***".to_owned())].into());
+        for (piece, file) in [("one\nopen ses", "one\n"), ("a", "one\n"), ("me\n", "one\nopen ***\n")] {
+            locked(&output.0[0]).store_masked(piece.as_bytes(), &secrets);
+            assert_eq!(fs::read_to_string(directory.path().join("stdout.log")).unwrap(), file);
+        }
     }
 
     #[test]

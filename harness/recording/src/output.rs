@@ -12,7 +12,7 @@ pub(super) fn event(event: &RunEvent) {
     if let Ok(mut line) = serde_json::to_string(event) {
         line.push('\n');
         let mut out = std::io::stdout().lock();
-        let _ = out.write_all(line.as_bytes());
+        let _ = out.write_all(stores::secrets::of_process().mask_json(&line).as_bytes());
         let _ = out.flush();
     }
 }

@@ -4,12 +4,14 @@
 //! from outside. An invocation is in the buffer before its request leaves, so that whatever a recorded reply shows has
 //! its cause on record too.
 
+use std::borrow::Cow;
 use std::fs::File;
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
 use checker::history::jsonl::Writer;
 use checker::history::{Event, EventBody};
+use stores::secrets;
 
 /// Bytes buffered before they are written out even without a flush.
 const BUFFER: usize = 256 * 1024;
@@ -31,14 +33,19 @@ impl LineFile {
 
     /// Appends the one line, with its line feed, that `write` puts into the buffer.
     pub fn line(&mut self, write: impl FnOnce(&mut String)) -> io::Result<()> {
+        let start = self.buffer.len();
         write(&mut self.buffer);
+        if let Cow::Owned(masked) = secrets::of_process().mask_json(&self.buffer[start..]) {
+            self.buffer.replace_range(start.., &masked);
+        }
         debug_assert!(self.buffer.is_empty() || self.buffer.ends_with('\n'), "the buffer holds whole lines");
         if self.buffer.len() >= BUFFER { self.flush() } else { Ok(()) }
     }
 
     /// Appends a value as a line of JSON, and hands it to the kernel.
     pub fn json(&mut self, value: &impl serde::Serialize) -> io::Result<()> {
-        self.buffer.push_str(&(serde_json::to_string(value)? + "\n"));
+        let line = serde_json::to_string(value)? + "\n";
+        self.line(|buffer| buffer.push_str(&line))?;
         self.flush()
     }
 

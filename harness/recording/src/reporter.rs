@@ -97,6 +97,7 @@ impl Reporter {
                 Some(start) if start >= NEVER_BYTES_MAX => (&text[start..], TEXT_BYTES_MAX),
                 _ => (&text[..], NEVER_BYTES_MAX),
             };
+            let text = stores::secrets::of_process().mask(text);
             let text = String::from_utf8_lossy(&text[..text.len().min(most)]).into_owned();
             let what =
                 Reported::Line(LogLine { finding, file: line.file, is_excused: line.is_excused, text });

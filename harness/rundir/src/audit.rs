@@ -362,7 +362,8 @@ impl AuditRecord {
     }
 
     pub fn write(&self, folder: &Path) -> io::Result<()> {
-        files::replace(&folder.join(FILE), &serde_json::to_vec(self)?)
+        let text = serde_json::to_string(self)?;
+        files::replace(&folder.join(FILE), stores::secrets::of_process().mask_json(&text).as_bytes())
     }
 
     /// Whether a read has shown the final state of its key.

@@ -239,9 +239,8 @@ impl RunDir {
 
     /// Writes a JSON file in one piece.
     pub fn write_json(&self, name: &str, value: &impl Serialize) -> io::Result<()> {
-        let mut text = serde_json::to_vec_pretty(value)?;
-        text.push(b'\n');
-        files::replace(&self.file(name), &text)
+        let text = serde_json::to_string_pretty(value)? + "\n";
+        files::replace(&self.file(name), stores::secrets::of_process().mask_json(&text).as_bytes())
     }
 
     /// Reads a JSON file. The error names the file.

@@ -8,6 +8,7 @@ mod carried;
 mod code;
 mod code_files;
 mod fingerprint;
+mod mentioned;
 mod named_files;
 mod private_files;
 mod versions;
@@ -17,6 +18,7 @@ use std::path::{Path, PathBuf};
 use std::process::ExitStatus;
 use std::time::{Duration, Instant};
 
+pub(crate) use carried::Carried;
 use checker::history::visible;
 pub use fingerprint::LateCode;
 use parking_lot::Mutex;
@@ -26,8 +28,8 @@ use suite::{Suite, SystemUse};
 use util::exit::{Exit, Failure};
 use util::shell;
 
-use crate::Runner;
 use crate::guard::{self, Guarded};
+use crate::{Runner, secrets};
 
 /// How long `version` may take before the user is told that it runs.
 const ANNOUNCE_AFTER: Duration = Duration::from_secs(1);
@@ -80,13 +82,14 @@ impl Runner {
     /// The version of the store of a suite. A failure calls the suite `name`.
     pub(super) fn version(&self, suite: &Suite, name: &str) -> Result<String, Failure> {
         require_variables(suite, name)?;
-        suite.system.build().map_err(|error| Failure::usage(format!("{name}: {error}")))?;
+        let usable = self.refuse_unmasked(&suite.system).and_then(|()| suite.system.build().map(drop));
+        usable.map_err(|error| Failure::usage(format!("{name}: {error}")))?;
         let found = || {
             suite.system.unpack()?;
             let own = self.probe_store(&suite.system.in_version(&Default::default()))?;
             self.probe_other_versions(&suite.system).map(|()| own)
         };
-        found().map_err(|lack| match lack {
+        let found = found().map_err(|lack| match lack {
             ProbeError::Missing(lack) => {
                 Failure::new(Exit::Unavailable, format!("{name} cannot run here: {lack}"))
             }
@@ -94,6 +97,9 @@ impl Runner {
             ProbeError::Interrupted => {
                 Failure::new(Exit::Interrupted, format!("{name} was interrupted before it began"))
             }
+        });
+        found.map_err(|failure| {
+            Failure::new(failure.exit, secrets::of(&suite.system).mask_text(&failure.message))
         })
     }
 
@@ -104,20 +110,22 @@ impl Runner {
         };
         let system = used.build().map_err(unfit)?;
         if let Some(command) = system.host_command(Purpose::Build)? {
-            self.build(&used.system, &command)?;
+            self.build(used, &command)?;
         }
         // The build may have written them.
         used.images().iter().try_for_each(|file| unpack_image(file))?;
         let known = system.probe()?;
-        let reported =
-            system.host_command(Purpose::Version)?.map(|command| self.ask_version(system.name(), &command));
+        let reported = system.host_command(Purpose::Version)?.map(|command| self.ask_version(used, &command));
         Ok(reported.transpose()?.flatten().unwrap_or(known))
     }
 
     /// Runs a build, once in the life of this runner.
-    fn build(&self, store: &str, command: &HostCommand) -> Result<(), ProbeError> {
+    fn build(&self, used: &SystemUse, command: &HostCommand) -> Result<(), ProbeError> {
+        let store = &used.system;
         let run = || {
-            terminal::note(&format!("note: building {store}: {}", shown(command)));
+            terminal::note(
+                &secrets::of(used).mask_text(&format!("note: building {store}: {}", shown(command))),
+            );
             let _busy = terminal::busy(&format!("building {store}"));
             let mut running = self.start(command)?;
             let Some(status) = self.wait(&mut running, command, Duration::MAX)? else {
@@ -145,18 +153,21 @@ impl Runner {
     }
 
     /// The first line that the command prints.
-    fn ask_version(&self, store: &str, command: &HostCommand) -> Result<Option<String>, ProbeError> {
+    fn ask_version(&self, used: &SystemUse, command: &HostCommand) -> Result<Option<String>, ProbeError> {
+        let (store, secrets) = (&used.system, self.secrets(used));
         let mut running = self.start(command)?;
         let mut status = self.wait(&mut running, command, ANNOUNCE_AFTER)?;
         if status.is_none() {
-            terminal::note(&format!("note: asking for the version of {store}: {}", shown(command)));
+            terminal::note(
+                &secrets.mask_text(&format!("note: asking for the version of {store}: {}", shown(command))),
+            );
             status = self.wait(&mut running, command, VERSION_LIMIT - ANNOUNCE_AFTER)?;
         }
         let failed = |how: String| format!("`{}` {how}{}", shown(command), output(&running));
         match status {
             Some(status) if status.success() => {
                 let line = running.stdout.first_line().or_else(|| running.stderr.first_line());
-                Ok(line.map(|line| visible(line.trim()).into_owned()))
+                Ok(line.map(|line| visible(&secrets.mask_text(line.trim())).into_owned()))
             }
             Some(status) => Err(ProbeError::Missing(Unavailable {
                 what: failed(format!("failed ({status})")),

@@ -20,12 +20,13 @@ pub mod guard;
 mod in_order;
 mod installed;
 pub mod interrupt;
+mod leftovers;
 pub mod load;
 pub mod part;
 mod resolved;
 pub mod run_files;
 pub mod run_pool;
-mod scrub;
+mod secrets;
 mod session;
 mod store_match;
 mod supervision;
@@ -40,6 +41,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 pub use installed::LateCode;
 use interrupt::Interrupt;
 use judge::{ControlRun, Judged};
+pub use leftovers::free_zeros;
 use parking_lot::Mutex;
 use report::Reporter;
 pub use resolved::{FILE as RESOLVED, is_unchanged as is_resolved_unchanged};
@@ -70,6 +72,8 @@ pub struct RunRequest<'a> {
     pub packets: Packets,
     pub demands: Demands,
     pub after: After,
+    /// Whether the data of the nodes stays even if the run passes.
+    pub keeps_data: bool,
     /// The run of the cell that this cell is compared with.
     pub control: Option<&'a Judged>,
     pub guests: Option<Guests<'a>>,
@@ -89,6 +93,7 @@ impl<'a> RunRequest<'a> {
             packets: Packets::default(),
             demands: Demands::default(),
             after: After::Stop,
+            keeps_data: false,
             control: None,
             guests: None,
         }
@@ -96,7 +101,7 @@ impl<'a> RunRequest<'a> {
 
     pub fn plan(&self) -> Result<Plan, Failure> {
         let plan = Plan::draw(self.suite.clone(), &self.command, self.overrides, self.seed)?;
-        let beside = self.guests.and_then(|guests| guests.command_text());
+        let beside = self.guests.and_then(|guests| guests.command_text(&secrets::of(&self.suite.system)));
         Ok(Plan {
             beside,
             file: self.file.map(str::to_owned),
@@ -184,7 +189,8 @@ impl Runner {
     ) -> Result<Judged, Failure> {
         let plan =
             &Plan { versions: self.version_labels(&plan.suite.system, request.version), ..plan.clone() };
-        Ok(Session { runner: self, request, plan, supervision }.run(out, reporter)?)
+        let session = Session { runner: self, request, plan, supervision };
+        Ok(util::panics::contain(|| session.run(out, reporter))??)
     }
 }
 

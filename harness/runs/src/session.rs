@@ -4,10 +4,9 @@
 //! killed in the middle still leaves a verdict on what it had recorded, and a violation found is never lost to a
 //! failure that came after it.
 
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsString;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader};
-use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::Path;
 use std::process::{Command, ExitStatus, Stdio};
@@ -24,12 +23,13 @@ use rundir::loads::{self, Loads, Watch};
 use rundir::plan::Plan;
 use rundir::{Phase, RunEvent};
 use serde_json::json;
+use stores::secrets::Secrets;
 use suite::{Suite, SystemUse};
+use util::exit::Exit;
 use util::files::named;
 
 use super::supervision::{Supervision, Supervisor};
-use crate::scrub::Scrub;
-use crate::{RunRequest, Runner, resolved};
+use crate::{RunRequest, Runner, leftovers, resolved};
 
 const ENVIRONMENT: &str = "env.json";
 
@@ -65,14 +65,14 @@ pub struct Guests<'a> {
 }
 
 impl Guests<'_> {
-    /// The command as a shell reads it, without the private values of the environment.
-    pub(super) fn command_text(&self) -> Option<String> {
-        let words: Vec<String> = self.command.iter().map(|word| util::shell::quote(masked(word))).collect();
-        (!words.is_empty()).then(|| words.join(" "))
+    /// The command as a shell reads it.
+    pub(super) fn command_text(&self, secrets: &Secrets) -> Option<String> {
+        let words = Vec::from_iter(self.command.iter().map(util::shell::quote));
+        (!words.is_empty()).then(|| secrets.mask_text(&words.join(" ")).into_owned())
     }
 
     /// The arguments of the recording process.
-    fn arguments(self) -> Vec<OsString> {
+    fn arguments(self, secrets: &Secrets) -> Vec<OsString> {
         let flags = [
             (self.is_live, "--live"),
             (self.has_disks, "--disks"),
@@ -83,7 +83,7 @@ impl Guests<'_> {
         let socket = self.socket.into_iter().flat_map(|socket| ["--socket".into(), socket.into()]);
         flags
             .chain(socket)
-            .chain(self.command_text().map(|text| format!("--command={text}").into()))
+            .chain(self.command_text(secrets).map(|text| format!("--command={text}").into()))
             .collect()
     }
 }
@@ -113,11 +113,15 @@ impl Session<'_> {
         {
             tracing::warn!("the steps of the session are missing from a file: {error}");
         }
-        if let Err(error) = self.scrub(&dir, &mut exit) {
+        if let Err(error) = self.mask_files(&dir) {
             exit.failure =
                 Some(format!("do not publish this run, because its secrets could not be removed: {error}"));
         }
         let mut judgement = judge::judge(&dir, exit, &JudgeLimits::default())?;
+        if !self.request.keeps_data && !needs_data(&judgement.judged) {
+            leftovers::remove_data(dir.path());
+        }
+        leftovers::free_zeros(dir.path());
         report::timeline::learn(&dir, &judgement);
         if self.supervision.is_some() && judgement.judged.first_violation.is_none() {
             return Ok(judgement.judged);
@@ -129,15 +133,15 @@ impl Session<'_> {
         Ok(judgement.judged)
     }
 
-    /// Removes the secrets of the store from all that the recording process has left.
-    fn scrub(&self, dir: &RunDir, exit: &mut RecorderExit) -> io::Result<()> {
-        let scrub = Scrub::new(self.runner, &self.plan.suite.system, dir.path());
-        // The message may quote the log of a node.
-        for message in exit.failure.iter_mut().chain(&mut exit.unavailable) {
-            *message = scrub.mask(message);
-        }
-        self.plan.save_files_to.iter().try_for_each(|saved| scrub.discard_if_affected(saved))?;
-        scrub.clean_run(dir.path())
+    fn secrets(&self) -> Secrets {
+        self.runner.secrets(&self.plan.suite.system)
+    }
+
+    /// Removes the secrets from the files that the nodes have written themselves.
+    fn mask_files(&self, dir: &RunDir) -> io::Result<()> {
+        let system = &self.plan.suite.system;
+        self.plan.save_files_to.iter().try_for_each(|saved| self.runner.discard_if_secret(system, saved))?;
+        self.runner.mask_files(system, dir.path())
     }
 
     /// Returns what the run must watch.
@@ -159,7 +163,7 @@ impl Session<'_> {
                 (self.runner.fingerprint(system), self.runner.notes_late_code(system).then_some(Watch::Nodes))
             }
         };
-        dir.write_json(ENVIRONMENT, &environment(self.request.version, &fingerprint))?;
+        dir.write_json(ENVIRONMENT, &environment(self.request.version, &fingerprint, &self.secrets()))?;
         Ok(watch)
     }
 
@@ -189,12 +193,12 @@ impl Session<'_> {
             .arg(dir.path())
             .args(["--parent".to_owned(), std::process::id().to_string()])
             .args((self.request.after == After::Keep).then_some("--keep-running"))
-            .args(self.request.guests.map(Guests::arguments).unwrap_or_default())
+            .args(self.request.guests.iter().flat_map(|guests| guests.arguments(&self.secrets())))
             .args(watch.map(|watch| format!("--watch-loads={}", watch.word())))
-            .stdin(Stdio::null())
             .stdout(Stdio::piped())
             .stderr(log)
             .process_group(0);
+        self.runner.pass_secrets(&self.plan.suite.system, &mut command)?;
         // A signal must wait until the child has its handlers, whatever the calling program does with its own signals.
         let held: SigSet = [Signal::SIGINT, Signal::SIGTERM].into_iter().collect();
         let own = held.thread_swap_mask(SigmaskHow::SIG_BLOCK)?;
@@ -313,9 +317,10 @@ fn has_ordinary_start(plan: &Plan) -> bool {
         && plan.suite.system.program.is_empty()
 }
 
-/// A word of a command line, without the private values of the environment.
-fn masked(word: &OsStr) -> OsString {
-    OsString::from_vec(stores::environment::secrets().mask(word.as_bytes()).into_owned())
+/// Whether somebody may want to look into the data of the nodes.
+fn needs_data(judged: &Judged) -> bool {
+    let is_uneventful = matches!(judged.exit, Exit::AsExpected | Exit::Vacuous) || judged.missed.is_some();
+    !is_uneventful || judged.checks.iter().any(judge::Check::is_violated)
 }
 
 fn lost(status: ExitStatus) -> Option<String> {
@@ -336,7 +341,7 @@ static INVOCATION: LazyLock<String> =
     LazyLock::new(|| format!("{}-{}", std::process::id(), crate::short_random_number()));
 
 /// The facts about the host that a reader of the run needs.
-fn environment(system_version: &str, fingerprint: &str) -> serde_json::Value {
+fn environment(system_version: &str, fingerprint: &str, secrets: &Secrets) -> serde_json::Value {
     let kernel = nix::sys::utsname::uname().ok();
     let text = |value: Option<OsString>| value.map(|value| value.to_string_lossy().into_owned());
     json!({
@@ -350,6 +355,6 @@ fn environment(system_version: &str, fingerprint: &str) -> serde_json::Value {
         "machine": text(kernel.as_ref().map(|kernel| kernel.machine().to_owned())),
         "cpus": std::thread::available_parallelism().map(std::num::NonZero::get).ok(),
         "uid": nix::unistd::getuid().as_raw(),
-        "arguments": std::env::args_os().map(|argument| masked(&argument).to_string_lossy().into_owned()).collect::<Vec<_>>(),
+        "arguments": std::env::args_os().map(|argument| secrets.mask_text(&argument.to_string_lossy()).into_owned()).collect::<Vec<_>>(),
     })
 }

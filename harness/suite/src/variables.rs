@@ -32,7 +32,8 @@ impl SystemUse {
         self.chosen(name).or_else(default)
     }
 
-    fn chosen(&self, setting: &str) -> Option<&String> {
+    /// The value of a setting, unless it is left at its default.
+    pub fn chosen(&self, setting: &str) -> Option<&String> {
         self.rules.as_ref()?.set.get(setting)
     }
 }

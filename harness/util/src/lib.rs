@@ -9,6 +9,7 @@ pub mod job_log;
 pub mod json_records;
 pub mod language;
 pub mod output_folder;
+pub mod panics;
 pub mod printable;
 pub mod shell;
 pub mod signals;

@@ -45,7 +45,7 @@ pub(super) const PAGES: [Page; 4] = [
             ("The runs", &["runs", "for", "seed", "jobs", "cell", "speed", "net", "dry-run"]),
             ("Known findings", &["found", "no-found"]),
             ("On several machines", &["part", "merge"]),
-            ("Debugging", &["pcap", "keep-running"]),
+            ("Debugging", &["pcap", "keep-data", "keep-running"]),
             ("Output", &["verbose", "out", "format", "junit", "help"]),
         ],
         examples: "  raftcheck run                                 the gate for your store

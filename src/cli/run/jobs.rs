@@ -159,6 +159,7 @@ impl Job<'_> {
             return RunRequest {
                 demands,
                 file: Some(file),
+                keeps_data: args.keep_data,
                 version: self.version,
                 ..RunRequest::new(suite, text, command, self.seed)
             };
@@ -194,6 +195,7 @@ impl Job<'_> {
             packets: if args.pcap { Packets::Captured } else { Packets::Forgotten },
             guests: (!args.command.is_empty())
                 .then(|| Guests { command: &args.command, ..Guests::default() }),
+            keeps_data: args.keep_data,
             after: if args.keep_running { After::Keep } else { After::Stop },
             ..RunRequest::new(suite, text, command, self.seed)
         }

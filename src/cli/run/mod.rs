@@ -110,6 +110,9 @@ pub(super) struct Args {
     /// Write every packet and its fate to network.pcapng in the run directory
     #[arg(long)]
     pcap: bool,
+    /// Keep the data of the nodes, even if the run passes
+    #[arg(long)]
+    keep_data: bool,
     /// Leave the nodes running at the end, until Ctrl-C
     #[arg(long)]
     keep_running: bool,

@@ -21,8 +21,8 @@ use super::{Probe, Transport};
 use crate::application::{
     Holds, InvariantAnswer, InvariantFacts, LoadCommand, LoadFacts, LoadProcess, LoadSetting,
 };
-use crate::environment;
 use crate::printed::Printed;
+use crate::secrets;
 use crate::system::NodeSpec;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -72,7 +72,7 @@ impl Invariant {
         let part = looked_at(&self.probe, answer, names);
         let text = part.as_deref().unwrap_or(&answer.text).trim();
         let is_equal = self.equals.as_ref().is_none_or(|wanted| fill(wanted, names, Escaping::Plain) == text);
-        let text = environment::mask(text).into_owned();
+        let text = secrets::mask(text).into_owned();
         if is_equal && says_yes(&self.probe, answer, names) {
             InvariantAnswer::Fits(text)
         } else {

@@ -559,7 +559,7 @@ pub(super) fn said(answer: &StoreAnswer) -> String {
 
 /// The first line, cut to a readable length.
 fn short(text: &str) -> String {
-    crate::environment::mask(text.trim().lines().next().unwrap_or_default()).chars().take(120).collect()
+    crate::secrets::mask(text.trim().lines().next().unwrap_or_default()).chars().take(120).collect()
 }
 
 #[cfg(test)]

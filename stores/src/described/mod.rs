@@ -54,6 +54,7 @@ mod request_ids;
 mod resp;
 pub mod services;
 mod shell;
+pub mod spellings;
 pub mod sql;
 pub mod steps;
 mod store_answer;

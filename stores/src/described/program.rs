@@ -4,7 +4,6 @@
 //! does not answer in time, or says something else, or ends, the call is unknown, and a new program takes over. The time is kept
 //! here, whatever the program promises.
 
-use std::borrow::Cow;
 use std::net::IpAddr;
 use std::os::unix::process::CommandExt;
 use std::process::{Child, Command, ExitStatus, Stdio};
@@ -22,7 +21,6 @@ use super::fill::PlaceholderValues;
 use super::request_ids::OpenRequest;
 use crate::client::{Client, Completion, RequestNumber, unclear};
 use crate::drivers::values::node_named;
-use crate::environment;
 use crate::ids::{BoxFuture, NodeId};
 use crate::obstacle::{
     BEFORE_FIRST_ANSWER, CLIENT_PROGRAM, ENDED, NOT_STARTED, excerpt, program_start_timeout, program_timeout,
@@ -163,25 +161,12 @@ impl Running {
             Ok(Ok(0)) => Err(self.ending(&when).await),
             Ok(Err(error)) if error.kind() == std::io::ErrorKind::BrokenPipe => Err(self.ending(&when).await),
             Ok(Ok(_)) => serde_json::from_str(&answer)
-                .map(with_masked_messages)
                 .map_err(|_| format!("{CLIENT_PROGRAM} said: {}", excerpt(&answer))),
             Ok(Err(error)) => Err(format!("{CLIENT_PROGRAM} cannot be reached: {error}")),
             Err(_) if is_first => Err(program_start_timeout(grace)),
             Err(_) => Err(program_timeout()),
         }
     }
-}
-
-/// Masks the private values of the environment in the fields of an answer that are only quoted, and never judged.
-fn with_masked_messages(mut answer: Json) -> Json {
-    const JUDGED: [&str; 5] = ["ok", "value", "missing", "mismatch", "node"];
-    let fields = answer.as_object_mut().into_iter().flatten();
-    for (_, field) in fields.filter(|(name, _)| !JUDGED.contains(&name.as_str())) {
-        if let Cow::Owned(masked) = environment::mask(&text_of(field)) {
-            *field = masked.into();
-        }
-    }
-    answer
 }
 
 impl ProgramClient {

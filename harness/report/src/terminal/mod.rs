@@ -39,7 +39,7 @@ pub struct StandardError;
 
 impl io::Write for StandardError {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        note_unwrapped(&String::from_utf8_lossy(bytes));
+        note_unwrapped(&stores::secrets::mask(&String::from_utf8_lossy(bytes)));
         Ok(bytes.len())
     }
 

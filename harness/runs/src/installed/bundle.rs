@@ -13,7 +13,7 @@ use stores::described::Description;
 use stores::environment;
 use suite::SystemUse;
 
-const FILE_BYTES_MAX: u64 = 256 << 10;
+pub(super) const FILE_BYTES_MAX: u64 = 256 << 10;
 /// A folder with more files, or more bytes, is installed and not written by hand.
 const FILES_MAX: usize = 64;
 const BYTES_MAX: u64 = 1 << 20;
@@ -176,16 +176,19 @@ impl Packing<'_> {
         if files.len() <= FILES_MAX { files } else { Vec::new() }
     }
 
-    /// The path without `./`, if it leads to something below the folder that is neither hidden nor installed.
     fn inside(&self, path: &Path) -> Option<PathBuf> {
-        let path: PathBuf = path.components().filter(|part| *part != Component::CurDir).collect();
-        let is_plain = |part| matches!(part, Component::Normal(name) if !name.as_encoded_bytes().starts_with(b".") && name != "__pycache__");
-        let is_installed = |part: &Path| self.folder.join(part).join("pyvenv.cfg").exists();
-        let real = self.folder.join(&path).canonicalize().ok()?;
-        let is_inside =
-            real != self.folder && real.starts_with(self.folder) && path.components().all(is_plain);
-        (is_inside && !path.ancestors().any(is_installed)).then_some(path)
+        inside(self.folder, path)
     }
+}
+
+/// The path without `./`, if it leads to something below the folder that is neither hidden nor installed.
+pub(super) fn inside(folder: &Path, path: &Path) -> Option<PathBuf> {
+    let path: PathBuf = path.components().filter(|part| *part != Component::CurDir).collect();
+    let is_plain = |part| matches!(part, Component::Normal(name) if !name.as_encoded_bytes().starts_with(b".") && name != "__pycache__");
+    let is_installed = |part: &Path| folder.join(part).join("pyvenv.cfg").exists();
+    let real = folder.join(&path).canonicalize().ok()?;
+    let is_inside = real != folder && real.starts_with(folder) && path.components().all(is_plain);
+    (is_inside && !path.ancestors().any(is_installed)).then_some(path)
 }
 
 #[cfg(test)]

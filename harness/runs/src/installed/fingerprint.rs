@@ -36,6 +36,8 @@ struct Known {
     begun: SystemTime,
     /// The first part of the fingerprint before that start.
     named_before_start: Option<u32>,
+    /// The third part of the fingerprint.
+    variables: Option<u32>,
     fingerprint: Option<String>,
     /// The files of code that the fingerprint covers.
     covered: BTreeSet<PathBuf>,
@@ -84,7 +86,7 @@ impl Runner {
                     loads.of_start().map(|loads| self.cover(&mut known, system, loads))
                 }
             };
-            known.fingerprint = Some(store_match::fingerprint(known.named(system), code));
+            known.fingerprint = Some(store_match::fingerprint(known.named(system), code, known.variables));
         }
         known.fingerprint.clone().unwrap_or_default()
     }
@@ -105,7 +107,7 @@ impl Runner {
         let known = self.known(system);
         let mut known = known.lock();
         (known.fingerprint.is_none() && !is_bundled(system))
-            .then(|| store_match::fingerprint(known.named_before_start(system), None))
+            .then(|| store_match::fingerprint(known.named_before_start(system), None, known.variables))
     }
 
     /// Takes the fingerprint from the list of a run. `None` if its cluster has not become ready.
@@ -115,7 +117,8 @@ impl Runner {
         let mut known = known.lock();
         if known.fingerprint.is_none() {
             let code = self.cover(&mut known, system, loads);
-            known.fingerprint = Some(store_match::fingerprint(known.named(system), Some(code)));
+            known.fingerprint =
+                Some(store_match::fingerprint(known.named(system), Some(code), known.variables));
         }
         known.fingerprint.clone()
     }
@@ -171,16 +174,17 @@ impl Runner {
                 .0
                 .lock()
                 .entry(key)
-                .or_insert_with(|| Arc::new(Mutex::new(Known::new()))),
+                .or_insert_with(|| Arc::new(Mutex::new(Known::new(system)))),
         )
     }
 }
 
 impl Known {
-    fn new() -> Self {
+    fn new(system: &SystemUse) -> Self {
         Self {
             begun: SystemTime::now(),
             named_before_start: None,
+            variables: named_files::digest_of_variables(system),
             fingerprint: None,
             covered: BTreeSet::new(),
         }

@@ -5,29 +5,36 @@
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, BufRead, BufReader};
+use std::num::NonZero;
 use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 
 use crc32fast::Hasher;
+use ring::pbkdf2;
 use stores::described::Description;
-use stores::environment;
 use suite::SystemUse;
 
 use super::bundle;
 
+/// The store and its settings, with the values of their variables. It is a key in memory, and never written.
 pub(super) fn configuration(system: &SystemUse) -> String {
+    let values = system.referenced_variables().into_iter().map(std::env::var_os);
+    format!("{}{:?}", recorded_configuration(system), Vec::from_iter(values))
+}
+
+fn recorded_configuration(system: &SystemUse) -> String {
     let name = system.described.as_ref().map_or(&system.system, |store| &store.name);
-    let mut rules = system.rules.clone();
-    // Another value of a variable makes another store.
-    if let (Some(rules), Some(store)) = (&mut rules, &system.described) {
-        for setting in &store.settings {
-            let Some(value) = rules.set.get(&setting.name).or(setting.values.first()) else { continue };
-            if environment::referenced(value).next().is_some() {
-                rules.set.insert(setting.name.clone(), environment::expand(value).into_owned());
-            }
-        }
-    }
-    serde_json::json!([name, rules, system.settings]).to_string()
+    serde_json::json!([name, system.rules, system.settings]).to_string()
+}
+
+/// A digest of the values of the variables that the settings refer to, if there are any. It is slow, because they may be passwords.
+pub(super) fn digest_of_variables(system: &SystemUse) -> Option<u32> {
+    const ROUNDS: NonZero<u32> = NonZero::new(50_000).unwrap();
+    let names = Some(system.referenced_variables()).filter(|names| !names.is_empty())?;
+    let values = Vec::from_iter(names.iter().map(|name| std::env::var(name).unwrap_or_default())).join("\0");
+    let (salt, mut digest) = (recorded_configuration(system), [0; 4]);
+    pbkdf2::derive(pbkdf2::PBKDF2_HMAC_SHA256, ROUNDS, salt.as_bytes(), values.as_bytes(), &mut digest);
+    Some(u32::from_be_bytes(digest))
 }
 
 /// `is_output` leaves out a file that the nodes write, such as their pid file.
@@ -43,7 +50,7 @@ pub(super) fn checksum_of_store(system: &SystemUse, is_output: &dyn Fn(&Path) ->
     };
     sums.sort_unstable();
     let mut hasher = Hasher::new();
-    hasher.update(configuration(system).as_bytes());
+    hasher.update(recorded_configuration(system).as_bytes());
     for sum in sums {
         hasher.update(&sum.to_le_bytes());
     }

@@ -51,6 +51,19 @@ pub(super) fn ignored(folder: &Path, files: &Files) -> BTreeMap<PathBuf, Reason>
     files.iter().filter_map(|file| Some((file.clone(), reason(file)?))).collect()
 }
 
+/// Whether a file outside the folder of a store is a program, or a file that git tracks.
+pub(super) fn is_code(file: &Path) -> bool {
+    let is_tracked = |(folder, name)| {
+        let mut command = git(folder);
+        command.args(["--literal-pathspecs", "ls-files", "--error-unmatch", "--"]).arg(name);
+        command.output().is_ok_and(|output| output.status.success())
+    };
+    let Ok(file) = file.canonicalize() else { return false };
+    file.metadata().is_ok_and(|about| about.permissions().mode() & 0o005 == 0o005)
+        && !file.file_name().is_some_and(|name| name.as_bytes().starts_with(b"."))
+        || file.parent().zip(file.file_name()).is_some_and(is_tracked)
+}
+
 /// The folders, links and files that lead from a folder to a file, both as it is named and as it really lies. No path has a link
 /// before its last part.
 fn steps_to(folder: &Path, file: &Path) -> Vec<PathBuf> {

@@ -3,7 +3,6 @@
 //! Invariant: when it is dropped, no process of its runs is left, and no directory that nobody has kept.
 
 use std::collections::BTreeMap;
-use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 use std::sync::mpsc::{self, Receiver, Sender};
 use std::time::{Duration, Instant};
@@ -13,7 +12,6 @@ use parking_lot::Mutex;
 use report::Reporter;
 use rundir::RunEvent;
 use rundir::plan::Plan;
-use util::exit::Failure;
 
 use super::executor::{Executor, HostLoad, Job, News, Run};
 use crate::load::{self, Load};
@@ -68,9 +66,7 @@ impl Executor for Processes<'_> {
                 Ok(Run::new(plan, text, judged))
             };
             // Without news of its end, the command would wait for this run for ever.
-            let result = catch_unwind(AssertUnwindSafe(run)).unwrap_or_else(|_| {
-                Err(Failure::harness("the thread of a run panicked. Please report this bug of raftcheck"))
-            });
+            let result = util::panics::contain(run).flatten();
             forwarder.send(News::Ended(Box::new(result)));
         });
     }
