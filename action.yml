@@ -15,6 +15,9 @@ inputs:
     description: More options for each command, such as `--nodes 3 --jobs 2`. They are split at spaces.
   hunt-arguments:
     description: More options for the hunt alone, such as `--without clock --fail-on-leaks`. They are split at spaces.
+  node-files:
+    description: Set it to true to add the logs and other files that the store has written to the artifact. They may hold secrets that raftcheck does not know.
+    default: "false"
   part:
     description: The share of the work that this job of a matrix does, such as 2/5. A later job merges the parts.
   merge:
@@ -83,6 +86,7 @@ runs:
         HUNT_ARGUMENTS: ${{ inputs.hunt-arguments }}
         PART: ${{ inputs.part }}
         NAME: ${{ inputs.name }}
+        NODE_FILES: ${{ inputs.node-files }}
         MERGE_FROM: ${{ steps.parts.outputs.folder }}
       run: |
         echo "$RUNNER_TEMP/raftcheck/bin" >>"$GITHUB_PATH"
@@ -93,9 +97,4 @@ runs:
         name: ${{ steps.gate.outputs.name }}
         # A job that is run again replaces its part. In the first attempt, two jobs with one part are a mistake.
         overwrite: ${{ github.run_attempt != '1' }}
-        path: |
-          ${{ steps.gate.outputs.runs }}
-          !${{ steps.gate.outputs.runs }}/**/nodes/*/data/**
-          !${{ steps.gate.outputs.runs }}/**/nodes/*/copies/**
-          !${{ steps.gate.outputs.runs }}/**/nodes/*/home/**
-          !${{ steps.gate.outputs.runs }}/**/nodes/*/tmp/**
+        path: ${{ steps.gate.outputs.paths }}

@@ -31,7 +31,7 @@ pub(super) struct Args {
     /// The file of your repository that gets the annotations
     #[arg(long, requires = "annotations")]
     file: Option<String>,
-    /// Also count the runs whose seed has run again, whose store has changed since, or that answer a question
+    /// Also count the runs that later ones have replaced, and those that answer a question
     #[arg(long)]
     all: bool,
 }

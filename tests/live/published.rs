@@ -12,6 +12,7 @@ use crate::support::{Done, Place, copy_run, finish, lacks_program, shell};
 const MARK: &str = "pl4nted";
 const VARIABLES: [(&str, &str); 3] =
     [("DB_LOGIN", "pl4nted-setting"), ("API_TOKEN", "pl4nted-token"), ("UNRELATED", "pl4nted-unrelated")];
+const LOGIN: &str = "--set login={environment:DB_LOGIN}";
 const RUN: &str = "raftcheck-runs/short/latest";
 const WORKLOAD: &str = "register, mix: { read: 1, write: 1 }";
 
@@ -19,12 +20,12 @@ const WORKLOAD: &str = "register, mix: { read: 1, write: 1 }";
 const STORE: &str = r#"
 name: leaky
 nodes: 1
-settings: { login: { default: none }, password: { default: none }, bugs: { default: none } }
+settings: { login: { default: none }, bugs: { default: none } }
 members: "{address}"
 build: sh -c 'env; echo pl4nt""ed-built > built.conf'
-version: sh -c 'echo 1.0 $UNRELATED'
+version: sh -c 'echo 1.0 $API_TOKEN'
 files: { login.conf: "{login}" }
-start: sh start.sh {folder} {shared} {login} {password} node.py prod.env own.conf closed/conf link.conf built.conf
+start: sh start.sh {folder} {shared} {login} node.py prod.env own.conf closed/conf link.conf built.conf
 environment: { NODE: "{name}", ADDRESS: "{address}", MEMBERS: "{members}", DATA: "{data}", HABITS: none, BUGS: "{bugs}" }
 ready: { get: /ready }
 prepare: { run: "sh -c 'env > {shared}/variables; echo $API_TOKEN > {data}/../token'" }
@@ -40,11 +41,13 @@ client:
 const START: &str = r#"
 test "$(echo "$3" | tr a-z A-Z)" = PL4NTED-SETTING || exit 1
 echo "started with $*"
-test "$BUGS" = none || echo "PANIC: $3 may not log in with $4"
+test "$BUGS" = none || echo "PANIC: $3 may not log in"
 cat "$1/prod.env"
+. "$1/.hidden"
+echo "using $HIDDEN"
 cp "$1/own.conf" .
 ln -sf "$1/own.conf" "$2/link"
-exec /usr/bin/python3 -B -S "$5"
+exec /usr/bin/python3 -B -S "$4"
 "#;
 
 const CLIENT: &str = r#"
@@ -73,6 +76,7 @@ fn project() -> Place {
         ("client.py", CLIENT),
         (".gitignore", "prod.env\nbuilt.conf\n"),
         ("prod.env", "DB_PASSWORD=pl4nted-ignored\n"),
+        (".hidden", "HIDDEN=pl4nted-hidden\n"),
         ("own.conf", "pl4nted-own\n"),
         ("closed/conf", "pl4nted-closed\n"),
     ] {
@@ -87,15 +91,15 @@ fn with_secrets(mut command: Command) -> Done {
     finish(command.envs(VARIABLES))
 }
 
-/// Runs the main step of the action. Returns the folder that it names as its output `runs`.
-fn gate(place: &Place, temporary: &Place, inputs: &[(&str, &str)], code: i32) -> PathBuf {
+/// Runs the main step of the action. Returns its outputs.
+fn gate(place: &Place, temporary: &Place, inputs: &[(&str, &str)], code: i32) -> String {
     let mut gate = shell(concat!("'", env!("CARGO_MANIFEST_DIR"), "/packaging/gate'"), place);
     let output = temporary.write("output", "");
     gate.env("RUNNER_TEMP", temporary.path()).env("GITHUB_OUTPUT", &output);
     gate.env("GITHUB_STEP_SUMMARY", temporary.path().join("summary.md")).env("STORE", "store.yaml");
-    gate.env("ARGUMENTS", "--set login=pl4nted-setting --set password=pl4nted-input").envs(inputs.to_vec());
+    gate.env("ARGUMENTS", LOGIN).envs(inputs.to_vec());
     with_secrets(gate).exits(code);
-    fs::read_to_string(output).unwrap().lines().find_map(|line| line.strip_prefix("runs=")).unwrap().into()
+    fs::read_to_string(output).unwrap()
 }
 
 /// The files at and below a path. It follows links, as the upload does.
@@ -106,23 +110,20 @@ fn files(path: &Path) -> Vec<PathBuf> {
     }
 }
 
-/// The files that `action.yml` uploads.
-fn artifact(runs: &Path) -> Vec<PathBuf> {
-    let action: serde_json::Value = serde_yaml::from_str(include_str!("../../action.yml")).unwrap();
-    let is_upload =
-        |step: &&serde_json::Value| step["uses"].as_str().is_some_and(|uses| uses.contains("upload"));
+/// The files that `action.yml` uploads, given the outputs of its main step.
+fn artifact(outputs: &str) -> Vec<PathBuf> {
+    assert!(include_str!("../../action.yml").contains("path: ${{ steps.gate.outputs.paths }}"));
     let mut found = Vec::new();
-    for step in action["runs"]["steps"].as_array().unwrap().iter().filter(is_upload) {
-        let patterns = step["with"]["path"].as_str().unwrap();
-        for pattern in patterns.replace("${{ steps.gate.outputs.runs }}", runs.to_str().unwrap()).lines() {
-            let Some(excluded) = pattern.strip_prefix('!') else {
-                found.extend(files(pattern.as_ref()));
-                continue;
-            };
-            let excluded = regex::escape(excluded).replace(r"/\*\*", "(/.*)?").replace(r"\*", "[^/]*");
-            let excluded = regex::Regex::new(&format!("^{excluded}$")).unwrap();
-            found.retain(|file| !excluded.is_match(&file.to_string_lossy()));
-        }
+    for pattern in
+        outputs.lines().skip_while(|line| *line != "paths<<END").skip(1).take_while(|line| *line != "END")
+    {
+        let Some(excluded) = pattern.strip_prefix('!') else {
+            found.extend(files(pattern.as_ref()));
+            continue;
+        };
+        let excluded = regex::escape(excluded).replace(r"/\*\*", "(/.*)?").replace(r"\*", "[^/]*");
+        let excluded = regex::Regex::new(&format!("^{excluded}$")).unwrap();
+        found.retain(|file| !excluded.is_match(&file.to_string_lossy()));
     }
     found
 }
@@ -145,9 +146,29 @@ fn the_artifact_has_no_planted_secret() {
     }
     let (place, temporary) = (project(), Place::new());
     let passed = gate(&place, &temporary, &[("SUITES", "suite.yaml")], 0);
-    let expected =
-        ["junit.xml", "report.html", "store/start.sh", "n1/stdout.log", "n1/token", "shared/variables"];
-    assert_no_secret(&artifact(&passed), &expected);
+    let uploaded = artifact(&passed);
+    assert_no_secret(&uploaded, &["junit.xml", "report.html", "history.jsonl", "store/start.sh"]);
+    let of_store = ["n1/stdout.log", "shared/variables", "harness.log"];
+    assert!(!uploaded.iter().any(|file| of_store.iter().any(|name| file.ends_with(name))), "{uploaded:#?}");
+    let with_logs = gate(&place, &temporary, &[("SUITES", "suite.yaml"), ("NODE_FILES", "true")], 0);
+    assert_no_secret(&artifact(&with_logs), &of_store);
+}
+
+#[test]
+fn a_secret_that_a_run_would_show_is_refused() {
+    let place = twin(WORKLOAD).place();
+    let store = "name: kv\nsettings: { login: { default: '{environment:LOGIN}' } }\nstart: ./database {login}\n\
+                 client: { port: 1, read: { get: '/{key}' }, write: { put: '/{key}', body: '{value}' } }";
+    place.write("store.yaml", store);
+    for (value, options, said) in [
+        ("s3-1", "", "fewer than 6 characters"),
+        ("database", "", "has the same text"),
+        ("pl4nted-login", "--set login=pl4nted-login", "--set 'login={environment:LOGIN}'"),
+    ] {
+        let mut command = place.raftcheck(&format!("run suite.yaml {options}"));
+        let refused = finish(command.env("LOGIN", value)).exits(64).complains(said);
+        assert!(!format!("{}{}", refused.stdout, refused.stderr).contains(MARK), "{refused}");
+    }
 }
 
 #[test]
@@ -159,7 +180,7 @@ fn the_artifact_of_a_hunt_and_its_kept_suites_have_no_planted_secret() {
     let (place, temporary) = (project(), Place::new());
     let hunt = [("HUNT", "4m"), ("HUNT_ARGUMENTS", "--jobs 1 --speed 1x --set bugs=forgets")];
     let failed = gate(&place, &temporary, &hunt, 1);
-    assert_no_secret(&artifact(&failed), &["hunt-1-of-1.json", "verdict.json", "harness.log"]);
+    assert_no_secret(&artifact(&failed), &["hunt-1-of-1.json", "verdict.json"]);
     assert_no_secret(&files(&temporary.path().join("summary.md")), &[]);
     let kept = files(&place.path().join("raftcheck-found"));
     assert_no_secret(&kept, &[]);
@@ -173,8 +194,9 @@ fn a_replay_works_here_and_names_what_it_lacks_elsewhere() {
         return;
     }
     let place = project();
-    with_secrets(place.raftcheck("try store.yaml --set login=pl4nted-setting")).prints("logs");
-    with_secrets(place.raftcheck("run suite.yaml --set login=pl4nted-setting -- true pl4nted-token"))
+    let tried = with_secrets(place.raftcheck(&format!("try store.yaml {LOGIN}"))).prints("logs");
+    assert!(!format!("{}{}", tried.stdout, tried.stderr).contains(MARK), "{tried}");
+    with_secrets(place.raftcheck(&format!("run suite.yaml {LOGIN} --keep-data -- true pl4nted-token")))
         .exits(0)
         .complains("no copy of prod.env, because git ignores it")
         .complains("no copy of own.conf, because only its owner may read it");
@@ -190,11 +212,12 @@ fn a_replay_works_here_and_names_what_it_lacks_elsewhere() {
     copy_run(&place.path().join(RUN), &elsewhere.path().join("run"));
     drop(place);
     let mut refused = elsewhere.typed("replay run").exits(64).complains("not set: DB_LOGIN");
-    for file in ["prod.env", "own.conf", "closed/conf", "link.conf", "built.conf"] {
+    for file in ["prod.env", ".hidden", "own.conf", "closed/conf", "link.conf", "built.conf"] {
         refused = refused.complains(&format!("note: {file} is missing here"));
     }
     refused.complains("the variable API_TOKEN is not set here");
     elsewhere.write("run/store/prod.env", "DB_PASSWORD=pl4nted-later\n");
+    elsewhere.write("run/store/.hidden", "HIDDEN=pl4nted-hidden\n");
     with_secrets(elsewhere.raftcheck("replay run")).exits(0);
     let mut outputs = files(&elsewhere.path().join("raftcheck-runs"));
     outputs.retain(|file| !file.is_symlink());
@@ -216,9 +239,9 @@ fn a_private_store_file_is_replayed_from_the_plan() {
 }
 
 #[test]
-fn a_setting_with_a_list_of_values_is_recorded_although_a_variable_has_its_value() {
+fn a_setting_with_a_list_of_values_records_the_value_of_its_variable() {
     let place = Place::new();
-    let mut dry = place.raftcheck("run kill --set read_mode=read_index --dry-run --format json");
+    let mut dry = place.raftcheck("run kill --set read_mode={environment:MODE} --dry-run --format json");
     let done = finish(dry.env("MODE", "read_index")).exits(0).prints("read_mode=read_index");
     assert!(!done.stdout.contains("{environment:"), "{done}");
 }

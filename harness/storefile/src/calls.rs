@@ -264,6 +264,7 @@ fn own_calls(
             steps(&entry.value, op, &known.and(placeholders.iter().copied()).and(OF_REQUEST_IDS), shared, out)
         {
             let call = CallTemplate { op: op.to_owned(), steps };
+            super::request_ids::refuse_ambiguous(&call, &entry.value, known, out);
             calls.push(match sql {
                 Some(sql) => sql::own_call(call, &entry.value, sql.dialect, out),
                 None => call,

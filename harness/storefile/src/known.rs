@@ -1,12 +1,13 @@
 //! The placeholders that a text of a store file may hold, and what only looks as if it would be filled.
 //!
-//! Invariant: braces and dollars of other languages are left alone, unless they spell a placeholder or stand where no program reads
-//! that language. Even then they get only a warning, because the store may expect this very text.
+//! Invariant: what looks as if it would be filled, and is not, is refused. Braces and dollars of other languages are left alone, unless
+//! they resemble a placeholder or stand where no program reads that language.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-use stores::described::{FUNCTIONS, Placeholder, is_script, placeholders};
+use stores::described::{FUNCTIONS, Placeholder, placeholders};
+use stores::environment;
 use util::suggest;
 
 use super::OF_NODES;
@@ -34,6 +35,10 @@ impl KnownNames {
         Self { names: BTreeSet::new(), source: Rc::clone(&self.source) }
     }
 
+    pub(crate) fn has(&self, name: &str) -> bool {
+        self.names.contains(name)
+    }
+
     /// Whether the file has this text anywhere.
     pub(crate) fn file_has(&self, text: &str) -> bool {
         self.source.contains(text)
@@ -45,28 +50,33 @@ impl KnownNames {
         all
     }
 
-    /// Reports the placeholders of a text that are unknown.
+    /// Reports the placeholders of a text that are unknown or misspelt.
     pub(crate) fn check(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
-        for found in placeholders(text) {
-            let Some(problem) = self.problem(text, &found, place) else { continue };
-            // `{a:base64}` with an unknown name and `${name}` may be meant literally.
-            if self.names.contains(found.name) == found.form.is_some() {
-                out.push(problem);
-            } else {
-                out.warn(problem);
+        for problem in placeholders(text).filter_map(|found| self.problem(text, &found, place)) {
+            out.push(problem);
+        }
+        for (written, word) in words_in_braces(text) {
+            let meant = self.names.iter().find(|name| letters(name) == letters(word));
+            if let Some(meant) = meant.filter(|_| !can_be_a_name(word) && word.contains(char::is_lowercase)) {
+                out.push(self.no_placeholder(written, place).label(format!("did you mean `{{{meant}}}`?")));
             }
         }
+        self.refuse_references(text, place, out);
     }
 
-    /// Like [`Self::check`], for a text in which braces may be meant literally, such as a file name or a pointer.
-    pub(crate) fn warn_of_unknown(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
-        for problem in placeholders(text).filter_map(|found| self.problem(text, &found, place)) {
-            out.warn(problem);
+    /// Refuses `{environment:NAME}`, which only the value of a setting may have.
+    fn refuse_references(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
+        for name in environment::referenced(text) {
+            let (written, setting) = (environment::reference(name), name.to_ascii_lowercase());
+            let problem =
+                Diagnostic::new(self.narrow(place, "", &written), "only a setting can refer to a variable");
+            out.push(problem.help(format!(
+                "add `settings: {{ {setting}: {{ default: \"{written}\" }} }}`, and write `{{{setting}}}` here"
+            )));
         }
     }
 
-    /// Like [`Self::warn_of_unknown`], for a text that a store may say, such as `{ok}`. Only what resembles a placeholder is taken
-    /// for one.
+    /// Like [`Self::check`], for a text that a store may say, such as `{ok}`. Only what resembles a placeholder is taken for one.
     pub(crate) fn check_quoted(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
         let of_calls = FUNCTIONS.iter().flat_map(|(_, names)| names.iter().copied());
         let all: Vec<&str> = self.names.iter().map(String::as_str).chain(OF_NODES).chain(of_calls).collect();
@@ -75,60 +85,44 @@ impl KnownNames {
         for problem in
             placeholders(text).filter(resembles).filter_map(|found| self.problem(text, &found, place))
         {
-            out.warn(problem);
+            out.push(problem);
         }
+        self.refuse_references(text, place, out);
     }
 
     /// Like [`Self::check`], for a text that goes to the store as it is. Nobody else fills anything there.
     pub(crate) fn check_sent(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
         self.check(text, place, out);
-        self.warn_of_variables(text, place, out);
-        self.warn_of_capitals(text, place, out);
-    }
-
-    /// Warns of `{KEY}` where `{key}` is known.
-    pub(crate) fn warn_of_capitals(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
-        let lower = text.to_ascii_lowercase();
-        for found in placeholders(&lower).filter(|found| self.names.contains(found.name)) {
-            let written = &text[found.range.clone()];
-            if *written != lower[found.range.clone()] && !text[..found.range.start].ends_with('$') {
-                let problem = Diagnostic::new(
-                    self.narrow(place, "", written),
-                    format!("`{written}` is no placeholder"),
-                );
-                out.warn(problem.label(format!("did you mean `{}`?", &lower[found.range])));
+        self.refuse_variables(text, place, out);
+        for (written, word) in words_in_braces(text).filter(|(_, word)| !can_be_a_name(word)) {
+            // `check` has reported the other spellings of a known name.
+            match self.names.iter().find(|name| letters(name) == letters(word)) {
+                Some(meant) if !word.contains(char::is_lowercase) => out
+                    .push(self.no_placeholder(written, place).label(format!("did you mean `{{{meant}}}`?"))),
+                None if word.starts_with(char::is_lowercase) => {
+                    out.push(self.no_placeholder(written, place).help(self.listed()))
+                }
+                _ => {}
             }
         }
     }
 
-    /// Like [`Self::check`], for the words of a command. Only a shell fills variables in them.
-    pub(crate) fn check_command(&self, words: &[String], place: &SourceSpan, out: &mut Diagnostics) {
-        words.iter().for_each(|word| self.check(word, place, out));
-        if (0..words.len()).any(|index| is_script(words, index)) {
-            return;
-        }
-        // After `-c` or `-e` an interpreter has its script, with dollars of its own.
-        let is_for_an_interpreter =
-            |index: usize| index > 0 && ["-c", "-e", "-S"].contains(&words[index - 1].as_str());
-        for (_, word) in words.iter().enumerate().filter(|(index, _)| !is_for_an_interpreter(*index)) {
-            self.warn_of_variables(word, place, out);
-            let value = word.rsplit('=').next().and_then(|value| value.split('/').next());
-            self.warn_of_bare_variable(value.unwrap_or_default(), place, out);
-        }
+    fn no_placeholder(&self, written: &str, place: &SourceSpan) -> Diagnostic {
+        Diagnostic::new(self.narrow(place, "", written), format!("`{written}` is no placeholder"))
     }
 
-    /// Warns of each `${TOKEN}`.
-    pub(crate) fn warn_of_variables(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
+    /// Refuses each `${TOKEN}`.
+    pub(crate) fn refuse_variables(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
         let braced = text.split("${").skip(1).filter_map(|rest| Some(rest.split_once('}')?.0));
         for inner in braced.filter(|inner| is_variable(inner.split(':').next().unwrap_or(inner))) {
-            out.warn(self.not_filled(&format!("${{{inner}}}"), place));
+            out.push(self.not_filled(&format!("${{{inner}}}"), place));
         }
     }
 
-    /// Warns of a word that is a `$TOKEN`.
-    pub(crate) fn warn_of_bare_variable(&self, word: &str, place: &SourceSpan, out: &mut Diagnostics) {
+    /// Refuses a word that is a `$TOKEN`.
+    pub(crate) fn refuse_bare_variable(&self, word: &str, place: &SourceSpan, out: &mut Diagnostics) {
         if word.strip_prefix('$').is_some_and(is_variable) {
-            out.warn(self.not_filled(word, place));
+            out.push(self.not_filled(word, place));
         }
     }
 
@@ -137,10 +131,15 @@ impl KnownNames {
             self.narrow(place, "", variable),
             format!("`{variable}` is not filled, because no shell reads this text"),
         )
-        .help(
-            "it is passed on as it stands. If you mean its value, write that, or make it a setting: `settings: { token: [abc] }` gives you `{token}`",
-        )
-        .help("in a command, a shell can fill it: `sh -c 'exec ./server \"$TOKEN\"'`")
+        .help("make it a setting: `settings: { token: { default: \"{environment:TOKEN}\" } }` gives you `{token}`")
+        .help("if you mean this very text, make that the value of the setting")
+    }
+
+    fn listed(&self) -> String {
+        match Vec::from_iter(self.names.iter().map(|name| format!("{{{name}}}"))).as_slice() {
+            [] => "no placeholder is filled here".to_owned(),
+            all => format!("known here: {}", all.join(" ")),
+        }
     }
 
     /// What is wrong with a placeholder, if anything.
@@ -163,16 +162,11 @@ impl KnownNames {
         let words: Vec<&str> = self.names.iter().map(String::as_str).collect();
         let label =
             if known { String::new() } else { suggest::did_you_mean(name, &words).unwrap_or_default() };
-        let all: Vec<String> = words.iter().map(|word| format!("{{{word}}}")).collect();
-        let help = match all.as_slice() {
-            [] => "no placeholder is filled here".to_owned(),
-            all => format!("known here: {}", all.join(" ")),
-        };
-        Some(Diagnostic::new(place, message).label(label).help(help))
+        Some(Diagnostic::new(place, message).label(label).help(self.listed()))
     }
 
     /// The place of a part of a text that may have many lines. `before` is the text up to that part.
-    fn narrow(&self, place: &SourceSpan, before: &str, part: &str) -> SourceSpan {
+    pub(crate) fn narrow(&self, place: &SourceSpan, before: &str, part: &str) -> SourceSpan {
         // The place of such a text is only its first line.
         let written = self.source.get(place.range.start..).unwrap_or_default();
         let found = written.match_indices(part).nth(before.matches(part).count());
@@ -186,7 +180,22 @@ pub(crate) fn can_be_a_name(word: &str) -> bool {
     placeholders(&format!("{{{word}}}")).any(|found| found.name == word)
 }
 
-fn is_variable(name: &str) -> bool {
+/// Each word in braces that no `$` or `%` precedes, with and without its braces.
+fn words_in_braces(text: &str) -> impl Iterator<Item = (&str, &str)> {
+    text.match_indices('{').filter_map(|(start, _)| {
+        let end = start + text[start..].find('}')?;
+        let word = &text[start + 1..end];
+        let is_word = word.chars().all(|sign| sign.is_ascii_alphanumeric() || "-_".contains(sign));
+        (is_word && !text[..start].ends_with(['$', '%'])).then(|| (&text[start..=end], word))
+    })
+}
+
+/// A name without its case and its separators.
+fn letters(name: &str) -> String {
+    name.replace(['-', '_'], "").to_ascii_lowercase()
+}
+
+pub(crate) fn is_variable(name: &str) -> bool {
     name.starts_with(|c: char| c.is_ascii_uppercase())
         && name.chars().all(|c| c.is_ascii_uppercase() || c.is_ascii_digit() || c == '_')
         && !OF_THE_LINKER.contains(&name)

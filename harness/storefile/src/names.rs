@@ -85,7 +85,7 @@ pub(crate) fn settings(entry: Option<&MapEntry>, out: &mut Diagnostics) -> Vec<S
                 .find(|found| ["data", "folder", "address", "members", "others"].contains(&found.name))
             {
                 let message = format!("`{{{}}}` is not filled in the value of a setting", found.name);
-                out.warn(
+                out.push(
                     Diagnostic::new(item.place.clone(), message)
                         .help(format!("write it beside `{{{}}}`, where you use the setting", entry.key)),
                 );
@@ -167,7 +167,7 @@ pub(crate) fn lists(
         });
         if !can_be_a_name(&entry.key) {
             let message = format!("`{{{}}}` would not be filled", entry.key);
-            out.warn(
+            out.push(
                 Diagnostic::new(entry.key_place.clone(), message)
                     .help("use lower-case letters, digits, `-` and `_`"),
             );
@@ -184,7 +184,7 @@ pub(crate) fn lists(
         let each = text(EACH, &known, out);
         let between = text(BETWEEN, &known, out);
         if let Some(between) = &between {
-            nothing.warn_of_unknown(between, fields.place(), out);
+            nothing.check(between, fields.place(), out);
         }
         fields.finish(out);
         let of = match of {

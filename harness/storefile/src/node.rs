@@ -311,7 +311,7 @@ fn files(fields: &mut Fields<'_>, known: &KnownNames, out: &mut Diagnostics) -> 
                     .help("use a name such as `zoo.cfg` or `conf/node.conf`"),
             );
         }
-        known.warn_of_unknown(&entry.key, &entry.key_place, out);
+        known.check(&entry.key, &entry.key_place, out);
         let (node, written) = match &entry.value.value {
             YamlValue::Map(only) if only.len() == 1 && only[0].key == "once" => {
                 (&only[0].value, WriteTime::Once)

@@ -228,7 +228,7 @@ pub(crate) fn headers(
             );
         }
         known.check_sent(text, &entry.value.place, out);
-        text.split(' ').for_each(|word| known.warn_of_bare_variable(word, &entry.value.place, out));
+        text.split(' ').for_each(|word| known.refuse_bare_variable(word, &entry.value.place, out));
     })
 }
 

@@ -234,7 +234,7 @@ fn take(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Vec<(Stri
     };
     for entry in entries.iter().filter(|entry| !can_be_a_name(&entry.key)) {
         let message = format!("`{{{}}}` would not be filled", entry.key);
-        out.warn(
+        out.push(
             Diagnostic::new(entry.key_place.clone(), message)
                 .help("use lower-case letters, digits, `-` and `_`"),
         );

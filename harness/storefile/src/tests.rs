@@ -1,4 +1,4 @@
-//! Store files that are read with a warning, and those that must get none.
+//! Store files that are refused or read with a warning, and those that must get none.
 
 use std::fs;
 use std::path::Path;
@@ -53,29 +53,52 @@ fn a_matcher_that_cannot_decide_gets_a_warning() {
 }
 
 #[test]
-fn what_nobody_fills_gets_a_warning_and_stays_as_it_is() {
+fn what_would_be_read_as_something_else_is_refused() {
+    let with_id =
+        |id: &str| format!("{READ}\n  append: {{ post: /a, body: '{{value}}', headers: {{ Id: '{id}' }} }}");
     for (old, new, said) in [
         ("missing: 404", "value: '/{kye}'", "did you mean `key`?"),
-        ("missing: 404", "value: '/rows[0]'", "`/rows/0`"),
         ("missing: 404", "missing: { has: '{value}' }", "stands for nothing"),
         ("missing: 404", "take: { Version: /v }", "would not be filled"),
         ("missing: 404", "headers: { A: 'Bearer ${TOKEN}' }", "`${TOKEN}` is not filled"),
         ("port: 9000", "port: 9000\n  headers: { A: Bearer $TOKEN }", "`$TOKEN` is not filled"),
-        ("{address}", "-log=$HOME/log", "`$HOME` is not filled"),
+        ("{address}", "-log=$HOME/log", "`$HOME` has no effect"),
+        ("{address}", "init && ./jar", "`&&` has no effect"),
+        ("./jar {address}", "[./jar, '|', tee]", "`|` has no effect"),
+        ("./jar", "MODE=fast ./jar", "`MODE=fast` has no effect"),
         ("{address}", "${data}", "keeps its `$`"),
+        ("{address}", "{Address}", "did you mean `{address}`?"),
         ("/v/{key}", "/v/{KEY}", "did you mean `{key}`?"),
-        ("/v/{key}", "/v#{key}", "`%23`"),
+        ("/v/{key}", "/v/{myKey}", "`{myKey}` is no placeholder"),
         ("{value}", "{valeu:base64}", "stands for nothing"),
         ("client:", "settings: { dir: ['{data}/x'] }\nclient:", "value of a setting"),
         ("client:", "files: { '{nmae}.conf': x }\nclient:", "did you mean `name`?"),
         ("client:", "lists: { all: { between: '{port},' } }\nclient:", "no placeholder is filled here"),
         ("client:", "environment: { PATH: '/opt:${PATH}' }\nclient:", "`${PATH}` is not filled"),
+        ("client:", "environment: { A: '{environment:B}' }\nclient:", "only a setting can refer"),
+        (READ, &with_id("{requestId}"), "did you mean `{request-id}`?"),
+        (READ, &with_id("{request-number}"), "each client counts from 1"),
+        (READ, &with_id("{client-id}"), "one id for all its calls"),
+        (READ, &with_id("{client-id}0{request-number}"), "the same digits"),
     ] {
-        let found = warnings_after(old, new);
-        assert!(found.contains(said), "{new}: {found}");
+        let text = STORE.replacen(old, new, 1);
+        let found = read_store("jar.yaml", text.as_bytes(), Path::new("/")).expect_err(new).to_string();
+        assert!(found.contains(said) && found.contains("jar.yaml:"), "{new}: {found}");
     }
-    let literal = STORE.replace("{address}", "--price ${PRICE} $USD");
-    assert_eq!(read_store("", literal.as_bytes(), Path::new("/")).unwrap().start[2..], ["${PRICE}", "$USD"]);
+    for (old, new) in
+        [(READ, &*with_id("{client-id}.{request-number}")), ("/v/{key}", "/{T}{key}?c={client-id}")]
+    {
+        assert_eq!(warnings_after(old, new), "");
+    }
+    let literal = STORE.replace("{address}", "--price '${PRICE}' '$USD' '&&'");
+    let words = read_store("", literal.as_bytes(), Path::new("/")).unwrap().start;
+    assert_eq!(words[2..], ["${PRICE}", "$USD", "&&"]);
+}
+
+#[test]
+fn what_may_be_meant_as_it_stands_gets_a_warning() {
+    assert!(warnings_after("missing: 404", "value: '/rows[0]'").contains("`/rows/0`"));
+    assert!(warnings_after("/v/{key}", "/v#{key}").contains("`%23`"));
 }
 
 #[test]

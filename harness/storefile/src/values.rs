@@ -9,11 +9,13 @@ use yaml::tree::{MapEntry, YamlNode, YamlValue};
 use yaml::words::malformed;
 
 use super::known::KnownNames;
+use super::shell_syntax;
 
 /// A command of this host.
 pub(crate) fn words(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Vec<String> {
     let words = split(node, out);
-    known.check_command(&words, &node.place, out);
+    words.iter().for_each(|word| known.check(word, &node.place, out));
+    shell_syntax::refuse(node, &words, known, out);
     words
 }
 
@@ -81,9 +83,7 @@ pub(crate) fn template(node: &YamlNode, known: &KnownNames, out: &mut Diagnostic
 /// A pointer into JSON: `/kv/value`.
 pub(crate) fn pointer(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<String> {
     let text = scalar(node, "a pointer into JSON such as `/kv/value`", out)?.text.clone();
-    known.warn_of_unknown(&text, &node.place, out);
-    known.warn_of_variables(&text, &node.place, out);
-    known.warn_of_capitals(&text, &node.place, out);
+    known.check_sent(&text, &node.place, out);
     let has_index = |step: &str| {
         step.strip_suffix(']')
             .and_then(|step| step.rsplit_once('['))
@@ -144,9 +144,9 @@ pub(crate) fn environment(
     out: &mut Diagnostics,
 ) -> Vec<(String, String)> {
     pairs(entry, out, |entry, text, out| {
-        known.none().warn_of_unknown(&entry.key, &entry.key_place, out);
+        known.none().check(&entry.key, &entry.key_place, out);
         known.check(text, &entry.value.place, out);
-        known.warn_of_variables(text, &entry.value.place, out);
+        known.refuse_variables(text, &entry.value.place, out);
     })
 }
 

@@ -164,9 +164,9 @@ fn check_runs(args: &Args, runs: &[PathBuf]) -> Result<Exit, Failure> {
     let mut all = Vec::new();
     let mut exit = Exit::AsExpected;
     for directory in runs {
-        exit = exit.worst(
-            check_run(directory, &args.options, reporter.as_ref(), &mut all).unwrap_or_else(failure::print),
-        );
+        let checked =
+            util::panics::contain(|| check_run(directory, &args.options, reporter.as_ref(), &mut all));
+        exit = exit.worst(checked.flatten().unwrap_or_else(failure::print));
     }
     reporter.finished(&all);
     Ok(exit.worst(failure::exit_of(args.output.write_junit(&all, &[], &[]))))

@@ -188,6 +188,12 @@ fn of(folder: &Path, results: Results) -> Overview {
         exit = exit.worst(Exit::Inconclusive);
         headline += &format!("; {} could not be read", counted(left_out.len() as u64, "results"));
     }
+    let unproven =
+        review::per_bug(&record.reviews(None)).iter().filter(|review| review.is_unproven()).count();
+    if unproven > 0 {
+        exit = exit.worst(Exit::Inconclusive);
+        headline += &format!("; not proven fixed: {}", counted(unproven as u64, "findings"));
+    }
     let whole = folder.canonicalize().unwrap_or_else(|_| folder.to_owned());
     let title = format!("Results in {}", whole.file_name().unwrap_or(whole.as_os_str()).display());
     Overview {

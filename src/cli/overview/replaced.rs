@@ -1,7 +1,7 @@
 //! Which runs of a folder a later run has replaced.
 //!
-//! Invariant: a run with a verdict counts until its own seed has run again, or its suite has run with the same options on a changed
-//! store. So a lucky seed never hides a violation.
+//! Invariant: a violation counts until its suite has had a verdict with the same options on a changed store, or has shown it again with
+//! the same seed. A seed does not fix the timing, so no lucky run hides a violation.
 
 use std::collections::HashMap;
 use std::path::Path;
@@ -45,6 +45,12 @@ impl Environment {
         self.system != other.system
             || both.is_some_and(|(own, other)| StoreMatch::of(own, other) == StoreMatch::Different)
     }
+
+    /// Whether the settings of the two runs have had different values from the environment.
+    fn has_other_variables(&self, other: &Self) -> bool {
+        let both = self.fingerprint.as_ref().zip(other.fingerprint.as_ref());
+        both.is_some_and(|(own, other)| StoreMatch::has_other_variables(own, other))
+    }
 }
 
 #[derive(Clone, Copy)]
@@ -62,10 +68,15 @@ impl<'a> Run<'a> {
         matches!(self.judged.exit, Exit::AsExpected | Exit::Differs | Exit::Thresholds)
     }
 
+    fn has_violation(self) -> bool {
+        self.judged.checks.iter().any(judge::Check::is_violated)
+    }
+
     fn later<'s>(self, series: &'s [Run<'s>]) -> impl Iterator<Item = &'s Run<'s>> + Clone + use<'a, 's> {
         series
             .iter()
             .filter(move |run| run.has_verdict() && run.environment.started > self.environment.started)
+            .filter(move |run| !run.environment.has_other_variables(self.environment))
     }
 
     fn has_outdated_store(self, series: &[Run<'_>]) -> bool {
@@ -75,7 +86,11 @@ impl<'a> Run<'a> {
 
     /// `series` are the runs with the same request.
     fn is_replaced(self, series: &[Run<'_>]) -> bool {
-        if self.later(series).any(|run| run.judged.seed == self.judged.seed) {
+        let is_failure = self.judged.exit == Exit::Differs && self.has_violation();
+        if self
+            .later(series)
+            .any(|run| run.judged.seed == self.judged.seed && (!is_failure || run.has_violation()))
+        {
             return true;
         }
         if self.has_verdict() {

@@ -66,21 +66,18 @@ pub(super) fn carry_out(
             let run = RunRequest { control: cells::control(jobs, *number, &judged), ..job.run(args) };
             let done = admission
                 .when_admitted(|| (!interrupt::interrupted()).then(|| execute(args, run, reporter)))?;
-            Some(
-                done.map(|done| {
-                    let _alone = reporting.lock();
-                    reporter.judged(&done);
-                    if let Some(file) = part_file {
-                        file.keep_violation(&done);
-                    }
-                    (*number, done)
-                })
-                .map_err(|error| NotRun {
-                    suite: job.loaded.suite.title(),
-                    exit: Exit::Harness,
-                    why: format!("{} seed {}: {error}", job.loaded.file, job.seed),
-                }),
-            )
+            let report = |done: Judged| {
+                let _alone = reporting.lock();
+                if let Some(file) = part_file {
+                    file.keep_violation(&done);
+                }
+                util::panics::contain(|| reporter.judged(&done)).map(|()| (*number, done))
+            };
+            Some(done.and_then(report).map_err(|error| NotRun {
+                suite: job.loaded.suite.title(),
+                exit: Exit::Harness,
+                why: format!("{} seed {}: {error}", job.loaded.file, job.seed),
+            }))
         };
         for result in runner().in_order(capacity.most, &numbers, work, |_| ()).into_iter().flatten() {
             match result {

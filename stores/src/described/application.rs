@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::calls::said;
 use super::commands::resolve;
-use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
+use super::fill::{Escaping, PlaceholderValues, fill, fill_command};
 use super::node::Described;
 use super::probe::{ProbeError, looked_at, says_yes};
 use super::store_answer::StoreAnswer;
@@ -116,7 +116,7 @@ impl Described {
         let load = part.load.as_ref().ok_or(io::ErrorKind::NotFound)?;
         let values = self.node_placeholders(node);
         let words = if which == LoadCommand::Prepare { &load.prepare } else { &load.run };
-        let words = resolve(&self.description.folder, fill_all(words, &values));
+        let words = resolve(&self.description.folder, fill_command(part, words, &values));
         let (program, arguments) = words.split_first().ok_or(io::ErrorKind::InvalidInput)?;
         let (output, printed) = io::pipe()?;
         let mut command = Command::new(program);

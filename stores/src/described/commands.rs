@@ -3,7 +3,7 @@
 use std::path::{Component, Path, PathBuf};
 
 use super::Description;
-use super::fill::{PlaceholderValues, fill_all};
+use super::fill::{PlaceholderValues, fill_command};
 use crate::obstacle::excerpt;
 use crate::system::{HostCommand, Purpose, Unavailable};
 
@@ -54,8 +54,8 @@ pub(super) fn on_host(
 ) -> Option<HostCommand> {
     let words = match purpose {
         // A word of a build may name the file that it makes, and must not change when that is there.
-        Purpose::Build => fill_all(&store.build, settings),
-        Purpose::Version => resolve(&store.folder, fill_all(&store.version, settings)),
+        Purpose::Build => fill_command(store, &store.build, settings),
+        Purpose::Version => resolve(&store.folder, fill_command(store, &store.version, settings)),
     };
     (!words.is_empty()).then(|| HostCommand { words, folder: store.folder.clone(), fix: fix(store) })
 }
@@ -68,8 +68,8 @@ pub(super) fn installed(store: &Description, settings: &PlaceholderValues) -> Re
         .flat_map(Description::commands)
         .chain([&store.client.program])
         .chain(store.front().load.iter().flat_map(|load| [&load.prepare, &load.run]));
-    let programs =
-        programs.filter_map(|words| resolve(&store.folder, fill_all(words, settings)).into_iter().next());
+    let programs = programs
+        .filter_map(|words| resolve(&store.folder, fill_command(store, words, settings)).into_iter().next());
     let wrapper = on_host().any(|part| part.ordinary_user).then(|| AS_ORDINARY_USER[0].to_owned());
     match programs.chain(wrapper).find(|program| find(program).is_none()) {
         Some(program) => Err(Unavailable { what: format!("{program} is not on this host"), fix: fix(store) }),

@@ -6,11 +6,13 @@
 use std::borrow::Cow;
 use std::collections::BTreeMap;
 use std::ops::Range;
+use std::path::Path;
 
 use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde::de::IgnoredAny;
 
+use super::Description;
 use super::shell::{self, Quotes};
 
 /// The placeholders whose values the author of the file has not written.
@@ -84,28 +86,45 @@ pub(super) fn fill(text: &str, values: &PlaceholderValues, escaping: Escaping) -
     })
 }
 
-/// The words of a command, filled in. In the script of a shell, a path stays one word. Settings and lists are the author's own
-/// text, which the shell splits at its spaces.
-pub(super) fn fill_all(words: &[String], values: &PlaceholderValues) -> Vec<String> {
+/// The words of a command of this store, filled in. In the script of a shell, a value stays text, and only its spaces split it outside
+/// quotes. The exception is what the store file itself spells out: a list, and outside quotes the value of a setting.
+pub(super) fn fill_command(store: &Description, words: &[String], values: &PlaceholderValues) -> Vec<String> {
     let fill_word = |(index, word): (usize, &String)| {
         replace(word, values, |placeholder, value, filled| {
-            let is_text =
-                if PATHS.contains(&placeholder.name) { shell::has_syntax(value) } else { is_one_word(value) };
-            let layers =
-                is_text.then(|| quotes_around(words, index, placeholder)).flatten().unwrap_or_default();
-            filled.push_str(&layers.iter().fold(value.to_owned(), |value, quotes| quotes.protect(&value)));
+            let layers = shell::has_syntax(value).then(|| quotes_around(words, index, placeholder));
+            let layers = layers.flatten().unwrap_or_default();
+            let protect =
+                |text: &str| layers.iter().fold(text.to_owned(), |text, quotes| quotes.protect(&text));
+            let is_list =
+                store.parts().flat_map(|part| &part.lists).any(|list| list.name == placeholder.name);
+            let is_quoted = layers.first() != Some(&Quotes::None);
+            if PATHS.contains(&placeholder.name) || is_one_word(value) || is_quoted && !is_list {
+                filled.push_str(&protect(value));
+            } else if is_list || store.spells_out(placeholder.name, value) {
+                filled.push_str(value);
+            } else {
+                filled.push_str(&Vec::from_iter(value.split_whitespace().map(protect)).join(" "));
+            }
         })
     };
     words.iter().enumerate().map(fill_word).collect()
 }
 
-/// The name of a path that [`fill_all`] cannot keep whole in this command.
+/// Whether this command has the placeholder at a place where a shell would interpret its value.
+pub(super) fn is_outside_quotes(words: &[String], name: &str) -> bool {
+    let is_exposed = |(index, placeholder): (usize, Placeholder<'_>)| {
+        quotes_around(words, index, &placeholder).is_none_or(|layers| layers.first() == Some(&Quotes::None))
+    };
+    placeholders_of(words).filter(|(_, found)| found.name == name && found.form.is_none()).any(is_exposed)
+}
+
+fn placeholders_of(words: &[String]) -> impl Iterator<Item = (usize, Placeholder<'_>)> {
+    words.iter().enumerate().flat_map(|(index, word)| placeholders(word).map(move |found| (index, found)))
+}
+
+/// The name of a path that [`fill_command`] cannot keep whole in this command.
 pub(super) fn unquotable<'w>(words: &'w [String], values: &PlaceholderValues) -> Option<&'w str> {
-    let found = words
-        .iter()
-        .enumerate()
-        .flat_map(|(index, word)| placeholders(word).map(move |placeholder| (index, placeholder)));
-    found
+    placeholders_of(words)
         .filter(|(_, placeholder)| PATHS.contains(&placeholder.name) && placeholder.form.is_none())
         .filter(|(_, placeholder)| values.get(placeholder.name).is_some_and(|path| shell::has_syntax(path)))
         .find(|(index, placeholder)| quotes_around(words, *index, placeholder).is_none())
@@ -135,7 +154,19 @@ pub(super) fn replace(
     let mut done = 0;
     for placeholder in placeholders(text) {
         let Some(value) = values.get(placeholder.name) else { continue };
-        filled.push_str(&text[done..placeholder.range.start]);
+        let rest = &text[placeholder.range.end..];
+        if placeholder.name == "folder"
+            && rest.strip_prefix('/').is_some_and(|rest| begins_with_a_path(rest, values))
+        {
+            filled.push_str(&text[done..placeholder.range.start]);
+            done = placeholder.range.end + 1;
+            continue;
+        }
+        let before = &text[done..placeholder.range.start];
+        let is_whole = |start: &&str| {
+            !start.ends_with('.') && begins_with_a_path(&text[placeholder.range.start..], values)
+        };
+        filled.push_str(before.strip_suffix("./").filter(is_whole).unwrap_or(before));
         let value = match placeholder.form {
             Some("base64") => Cow::Owned(BASE64_STANDARD.encode(value)),
             _ => Cow::Borrowed(value.as_str()),
@@ -145,6 +176,13 @@ pub(super) fn replace(
     }
     filled.push_str(&text[done..]);
     filled
+}
+
+/// Whether a text begins with a placeholder for the absolute path of a file, which needs no `{folder}/` or `./` before it.
+fn begins_with_a_path(text: &str, values: &PlaceholderValues) -> bool {
+    let first = placeholders(text).next().filter(|found| found.range.start == 0 && found.form.is_none());
+    let value = first.and_then(|found| values.get(found.name)).map(Path::new);
+    value.is_some_and(|path| path.is_absolute() && path.exists())
 }
 
 fn ends_in_a_string(json: &str) -> bool {
@@ -176,6 +214,14 @@ mod tests {
         assert_eq!(filled("{other} {Key} { key } {key"), "{other} {Key} { key } {key");
         assert_eq!(placeholders("{shared:true}").count(), 0);
         assert_eq!(filled("{value:base64}"), "Nw==");
+    }
+
+    #[test]
+    fn an_absolute_path_gets_no_second_folder() {
+        let values = [("folder", "/srv/kv"), ("new", "bin/kv"), ("old", "/bin/sh")];
+        let values = values.map(|(name, value)| (name.to_owned(), value.to_owned())).into();
+        let filled = fill("{folder}/{new} {folder}/{old} ./{new} ./{old} ../{new}", &values, Escaping::Plain);
+        assert_eq!(filled, "/srv/kv/bin/kv /bin/sh ./bin/kv /bin/sh ../bin/kv");
     }
 
     #[test]

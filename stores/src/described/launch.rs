@@ -12,7 +12,7 @@ use std::sync::atomic::Ordering;
 use serde::{Deserialize, Serialize};
 
 use super::commands::{AS_ORDINARY_USER, resolve};
-use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
+use super::fill::{Escaping, PlaceholderValues, fill, fill_command};
 use super::node::Described;
 use super::shell::has_syntax;
 use super::versions::with_program;
@@ -252,7 +252,7 @@ impl Described {
     ) -> Vec<String> {
         let part = self.description.of(node.id);
         let folder = &self.description.folder;
-        let mut words = fill_all(command, values);
+        let mut words = fill_command(part, command, values);
         if let Some(path) = other_program {
             words = with_program(words, folder, path);
         }

@@ -53,6 +53,7 @@ mod replica;
 mod request_ids;
 mod resp;
 pub mod services;
+mod settings;
 mod shell;
 pub mod spellings;
 pub mod sql;

@@ -13,7 +13,7 @@ use vocabulary::sql::TransactionOptions;
 
 use super::calls::TemplateClient;
 use super::commands::{self, resolve};
-use super::fill::{Escaping, PlaceholderValues, fill, fill_all, unquotable};
+use super::fill::{Escaping, PlaceholderValues, fill, fill_command, unquotable};
 use super::maelstrom::Maelstrom;
 use super::probe::{Subject, Watcher};
 use super::program::{Launch, ProgramClient};
@@ -79,6 +79,7 @@ impl Described {
             settings.insert(name.clone(), value.clone());
         }
         settings.values_mut().for_each(|value| *value = environment::expand(value).into_owned());
+        description.refuse_code_in(&settings)?;
         let tls = Arc::<Tls>::default();
         let maelstrom =
             description.maelstrom.map(|exercise| Arc::new(Maelstrom::new(exercise, description.first_node)));
@@ -289,7 +290,10 @@ impl Described {
         let client = &self.description.front().client;
         let values = self.client_certificates().into_iter().chain(self.store_placeholders()).collect();
         Launch {
-            command: resolve(&self.description.folder, fill_all(&client.program, &values)),
+            command: resolve(
+                &self.description.folder,
+                fill_command(&self.description, &client.program, &values),
+            ),
             environment: client
                 .environment
                 .iter()

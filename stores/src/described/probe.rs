@@ -17,7 +17,7 @@ use std::time::{Duration, Instant};
 use parking_lot::{Mutex, MutexGuard};
 
 use super::commands::resolve;
-use super::fill::{Escaping, PlaceholderValues, fill, fill_all};
+use super::fill::{Escaping, PlaceholderValues, fill, fill_command};
 use super::members::Roster;
 use super::sql::Database;
 use super::store_answer::{Body, StoreAnswer};
@@ -74,7 +74,7 @@ impl Subject<'_> {
         let environment = self.store.client.environment.iter().map(filled).collect();
         let host = hosts.map(|hosts| (hosts, self.address.ip()));
         command::Invocation {
-            words: resolve(&self.store.folder, fill_all(words, &self.names)),
+            words: resolve(&self.store.folder, fill_command(self.store, words, &self.names)),
             environment,
             host,
         }

@@ -202,13 +202,25 @@ impl Script {
 mod tests {
     use std::process::Command;
 
-    use super::super::fill::{PlaceholderValues, fill_all, unquotable};
+    use super::super::fill::{PlaceholderValues, fill_command, unquotable};
+    use super::super::{Description, StoreSetting};
 
     const PATH: &str = "/no where/a&b 'c' \"d\" $HOME `e` \\ *\n#f";
 
     fn names() -> PlaceholderValues {
-        let names = [("folder", PATH), ("all", "a:1 b:2"), ("peers", "a;b"), ("log", "2>&1")];
+        let names = [
+            ("folder", PATH),
+            ("all", "a:1 b:2"),
+            ("peers", "a;b"),
+            ("log", "2>&1"),
+            ("answer", "$(echo ran) *"),
+        ];
         names.map(|(name, value)| (name.to_owned(), value.to_owned())).into()
+    }
+
+    fn store() -> Description {
+        let log = StoreSetting { name: "log".into(), values: vec!["2>&1".into()], is_open: true };
+        Description { settings: vec![log], ..Description::default() }
     }
 
     fn words(words: &[&str]) -> Vec<String> {
@@ -217,7 +229,7 @@ mod tests {
 
     fn printed(command: &[&str]) -> String {
         assert_eq!(unquotable(&words(command), &names()), None, "{command:?}");
-        let filled = fill_all(&words(command), &names());
+        let filled = fill_command(&store(), &words(command), &names());
         let folder = tempfile::tempdir().unwrap();
         let output = Command::new(&filled[0]).args(&filled[1..]).current_dir(&folder).output().unwrap();
         String::from_utf8(output.stdout).unwrap()
@@ -247,6 +259,17 @@ mod tests {
             printed(&["sh", "-c", r#"printf [%s] {all} "{all}" {peers} '{peers}' {log}"#]),
             "[a:1][b:2][a:1 b:2][a;b][a;b]"
         );
+    }
+
+    #[test]
+    fn a_value_never_runs_as_a_command() {
+        for (script, expected) in [
+            (r#"printf [%s] "{answer}" '{answer}' "{log}""#, "[$(echo ran) *][$(echo ran) *][2>&1]"),
+            ("printf [%s] {answer}", "[$(echo][ran)][*]"),
+            (r#"sh -c "printf [%s] '{answer}' {answer}""#, "[$(echo ran) *][$(echo][ran)][*]"),
+        ] {
+            assert_eq!(printed(&["sh", "-c", script]), expected, "{script}");
+        }
     }
 
     #[test]

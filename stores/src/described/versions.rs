@@ -5,7 +5,7 @@
 
 use std::path::Path;
 
-use super::fill::{PlaceholderValues, fill_all};
+use super::fill::{PlaceholderValues, fill_command};
 use super::{Described, Description, placeholders};
 use crate::ids::NodeId;
 use crate::version::Version;
@@ -121,7 +121,8 @@ impl Description {
     pub(super) fn takes_version(&self, node: NodeId, version: &Version, values: &PlaceholderValues) -> bool {
         let part = self.of(node);
         let program = |part: &Description, path: &Path| {
-            let words = fill_all(part.services.first().map_or(&part.start, |first| &first.start), values);
+            let words =
+                fill_command(part, part.services.first().map_or(&part.start, |first| &first.start), values);
             Some(words[place_of_program(&words, &self.folder, path)?].clone())
         };
         let takes_path = |path: &Path| {

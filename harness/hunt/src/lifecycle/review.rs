@@ -94,8 +94,8 @@ pub struct Review {
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
     CameBack,
-    /// The finding's suite has passed on a changed store, so the finding no longer fails a result. It takes
-    /// more passes to count as fixed.
+    /// The finding's suite has passed on a changed store, so its failures no longer count. It takes more passes to count as
+    /// fixed, and until then a summary is inconclusive.
     Gone,
     /// The finding did not come back, which proves nothing.
     #[default]
@@ -143,6 +143,11 @@ impl Review {
             Outcome::Gone => FindingState::Fixed,
             Outcome::NotSeen => FindingState::NotReproduced,
         })
+    }
+
+    /// Whether the finding has merely stayed away, and no runs have ever shown a fix of it.
+    pub fn is_unproven(&self) -> bool {
+        self.state() == FindingState::NotReproduced && !self.fixed_elsewhere
     }
 
     /// Adds the review of a finding that was merged into this one. The bug is in the worse of the two states.

@@ -4,7 +4,7 @@
 //!
 //! * A finding that the newest command has seen is new, still failing, or back again if it was fixed in between.
 //! * A store counts as changed only if the finding has never failed on it. Otherwise the finding may just be rare.
-//! * The passes of all commands on one changed store add up. One pass makes the finding gone, so that it fails no summary any more.
+//! * The passes of all commands on one changed store add up. One pass makes the finding gone, so that its old failures no longer count.
 //!   It is fixed once luck hardly explains the passes.
 //! * "Fixed" belongs to the stores whose passes have earned it. On any other store the finding stays gone, and needs all passes again.
 //! * Passes at substitutes for a crash point count only if no run has met the point itself, and each substitute has had its turn.

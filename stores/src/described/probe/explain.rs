@@ -1,7 +1,7 @@
 //! Describes the answer to a probe, and suggests a fix if the probe failed.
 
 use super::{ProbeError, ProbeResult, looked_at};
-use crate::described::fill::{Escaping, PlaceholderValues, fill, fill_all};
+use crate::described::fill::{Escaping, PlaceholderValues, fill};
 use crate::described::{Probe, Transport};
 use crate::ids::NodeId;
 use crate::obstacle::{self, Obstacle, Outlook, excerpt};
@@ -137,7 +137,9 @@ impl Question<'_> {
             Transport::Http { method, path, .. } => {
                 format!("{method} {}", fill(path, self.names, Escaping::Url))
             }
-            Transport::Resp(words) | Transport::Run(words) => fill_all(words, self.names).join(" "),
+            Transport::Resp(words) | Transport::Run(words) => {
+                fill(&words.join(" "), self.names, Escaping::Plain)
+            }
             Transport::Sql(text) | Transport::Line(text) => fill(text, self.names, Escaping::Plain),
             Transport::Client | Transport::Call(_) => String::new(),
         })

@@ -33,6 +33,7 @@ use crate::isolation::Dialect;
 pub(super) use connection::{Connection, Response};
 pub use errors::is_of_read_only_node;
 pub(super) use pool::{LoginError, Pool};
+pub(super) use quoting::is_outside_literals;
 pub use quoting::{ends_transaction, has_several_statements};
 
 /// Stands for a `{` that begins no placeholder, in the user, the password and the database of a [`SqlClient`].

@@ -142,6 +142,12 @@ pub(super) fn fill_statement(
     pieces(text, dialect).into_iter().map(fill).collect()
 }
 
+/// Whether a statement has the placeholder at a place where the value of a setting would be read as SQL.
+pub(in super::super) fn is_outside_literals(text: &str, name: &str, dialect: Dialect) -> bool {
+    let values = [(name.to_owned(), "'".to_owned())].into();
+    fill_statement(text, &values, &values, dialect) != fill_statement(text, &values, &[].into(), dialect)
+}
+
 /// The text between two of this tag, or of another one if it would end too early.
 fn dollar_quoted(text: &str, tag: &str) -> String {
     let mut tag = tag.to_owned();
