@@ -5,6 +5,7 @@ name: clock
 system: { use: raftkv, nodes: 5, rules: { preset: production, read_mode: lease } }
 workload: { kind: register, clients: 10, rate: 400/s, keys: 4, mix: { read: 5, write: 4, cas: 1 }, write-once: 20%, op-timeout: 500ms }
 duration: 30s
+stretch: true
 faults:
   every: 1s..2s
   mix:

@@ -5,6 +5,7 @@ name: counter
 system: { use: raftkv, nodes: 3 }
 workload: { kind: counter, clients: 8, rate: 300/s }
 duration: 15s
+stretch: true
 faults:
   every: 2s..3s
   mix:

@@ -5,6 +5,7 @@ name: crash-points
 system: { use: raftkv, nodes: 5, rules: { preset: production, snapshot: "200", log_keep: "50" } }
 workload: { kind: register, clients: 10, rate: 400/s, keys: 8, mix: { read: 5, write: 4, cas: 1 }, write-once: 20%, op-timeout: 1s }
 duration: 15s
+stretch: true
 faults:
   every: 400ms..800ms
   mix:

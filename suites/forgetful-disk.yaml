@@ -12,6 +12,7 @@ system:
     vote_loss_guard: abstain_term
 workload: { kind: register, clients: 10, rate: 400/s, keys: 8, mix: { read: 5, write: 4, cas: 1 }, write-once: 20%, op-timeout: 1s }
 duration: 10s
+stretch: true
 faults:
   every: 700ms..1200ms
   mix:

@@ -9,6 +9,7 @@ system:
   rules: { preset: production, read_mode: lease, lease_clock_drift_bound: 1.5, election_timeout: 400ms..600ms, heartbeat_interval: 40ms }
 workload: { kind: register, clients: 10, rate: 400/s, keys: 2, mix: { read: 6, write: 4 }, write-once: 20%, op-timeout: 500ms }
 duration: 10s
+stretch: true
 faults:
   every: 300ms..800ms
   mix:

@@ -5,6 +5,7 @@ name: lock
 system: { use: raftkv, nodes: 3 }
 workload: { kind: lock, clients: 8, rate: 300/s }
 duration: 15s
+stretch: true
 faults:
   every: 2s..3s
   mix:

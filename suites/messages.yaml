@@ -5,6 +5,7 @@ name: messages
 system: { use: raftkv, nodes: 5, rules: { preset: production } }
 workload: { kind: register, clients: 10, rate: 400/s, keys: 8, mix: { read: 5, write: 4, cas: 1 }, write-once: 20%, op-timeout: 1s }
 duration: 10s
+stretch: true
 faults:
   every: 500ms..900ms
   mix:

@@ -5,6 +5,7 @@ name: mixed
 system: { use: raftkv, nodes: 5, rules: { preset: production } }
 workload: { kind: set, clients: 10, rate: 400/s, keys: 8, op-timeout: 1s }
 duration: 30s
+stretch: true
 faults:
   # Faults last longer than the time between them, so they overlap. At most two nodes are down or paused at a time.
   every: 300ms..1s

@@ -5,6 +5,7 @@ name: moments
 system: { use: raftkv, nodes: 5, data: memory, tcp-retry: 20ms }
 workload: { kind: register, clients: 10, rate: 300/s, write-once: 20%, op-timeout: 500ms }
 duration: 15s
+stretch: true
 faults:
   every: 200ms..500ms
   mix:

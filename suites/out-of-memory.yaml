@@ -5,6 +5,7 @@ name: out-of-memory
 system: { use: raftkv, nodes: 5, rules: { preset: production } }
 workload: { kind: register, clients: 20, rate: 1000/s, keys: 8, mix: { read: 3, write: 6, cas: 1 }, write-once: 20%, op-timeout: 1s }
 duration: 12s
+stretch: true
 faults:
   every: 500ms..1s
   mix:

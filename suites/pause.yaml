@@ -5,6 +5,7 @@ name: pause
 system: { use: raftkv, nodes: 5, rules: { preset: production } }
 workload: { kind: append, clients: 10, rate: 400/s, keys: 8, mix: { append: 1, read: 1 }, op-timeout: 1s }
 duration: 30s
+stretch: true
 faults:
   every: 2s..4s
   mix:

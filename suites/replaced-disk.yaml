@@ -5,6 +5,7 @@ name: replaced-disk
 system: { use: raftkv, nodes: 5, rules: { preset: production, on_empty_dir: rejoin_as_learner, node_identity: configured } }
 workload: { kind: register, clients: 10, rate: 400/s, keys: 8, mix: { read: 5, write: 4, cas: 1 }, write-once: 20%, op-timeout: 1s }
 duration: 10s
+stretch: true
 faults:
   every: 600ms..1s
   mix:

@@ -5,6 +5,8 @@ name: retries
 system: { use: raftkv, nodes: 3, resend-after: 200ms, rules: { preset: production } }
 workload: { kind: append, clients: 6, rate: 100/s, op-timeout: 1s }
 duration: 30s
+stretch: true
+needs-answered-retry: true
 faults:
   steps:
     - wait: write

@@ -5,6 +5,7 @@ name: snapshots
 system: { use: raftkv, nodes: 5, rules: { preset: production, snapshot: "200", log_keep: "50" } }
 workload: { kind: set, clients: 10, rate: 400/s, keys: 8, op-timeout: 1s }
 duration: 25s
+stretch: true
 faults:
   every: 1s..2s
   mix:

@@ -6,6 +6,7 @@ system: { use: postgres, nodes: 3 }
 workload: { kind: transactions, clients: 10, rate: 500/s, op-timeout: 3s, keys: 1, ops-per-key: 12, read-only: 10%, pause: 2ms }
 warm-up: 15s
 duration: 15s
+stretch: true
 faults:
   every: 3s..4s
   mix:

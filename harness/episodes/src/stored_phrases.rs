@@ -70,6 +70,11 @@ const CATALOGUE: &[(&str, &str)] = &[
     ("empty values", "空值"),
     ("deleted keys", "已删除的键"),
     ("a member that is removed for good", "永久移除成员"),
+    ("the lists of members after a restore", "恢复备份后的成员列表"),
+    (
+        "a restore may bring back the members of its backup, or those of the first start",
+        "恢复备份可能带回备份时或首次启动时的成员",
+    ),
     ("your own load", "你自己的负载"),
     ("your own invariants", "你自己的不变量"),
     ("clients that retry", "会重试的客户端"),

@@ -2,7 +2,7 @@
 //!
 //! Invariant: a failure counts only if the same command or request has worked before the faults, and the cluster serves again.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use checker::history::visible;
 use checker::verdict::{Actor, Coverage, Evidence, Verdict, counted};
@@ -13,7 +13,9 @@ use stores::system::NodeId;
 
 use crate::evidence::RecordedRun;
 use crate::restores::Restores;
-use crate::{Check, INVARIANTS, Item, LOAD, Omission, expected, load_calls, violated};
+use crate::{
+    Check, INVARIANTS, Item, LOAD, Omission, expected, load_calls, load_failures, undecided, violated,
+};
 
 /// The most characters of an answer in a proof.
 const SHOWN_MAX: usize = 160;
@@ -28,6 +30,8 @@ pub(crate) struct JudgedApplication {
     pub(crate) unchecked: Vec<Omission>,
     pub(crate) remarks: Vec<String>,
     pub(crate) vacuous: Option<String>,
+    /// Why the load is of no use as it is.
+    pub(crate) refusal: Option<String>,
 }
 
 /// One thing that is wrong. Its `message` is the same in each run that shows it.
@@ -64,6 +68,7 @@ pub(crate) fn judge(plan: &Plan, recorded: &RecordedRun) -> JudgedApplication {
     }
     let Some(application) = &record.application else { return judged };
     let mut answers = 0;
+    let mut doubts = BTreeMap::new();
     for invariant in facts.invariants() {
         let Some(seen) = application.invariants.get(&invariant.name) else { continue };
         let has_answered = |node: &&NodeId| {
@@ -73,46 +78,66 @@ pub(crate) fn judge(plan: &Plan, recorded: &RecordedRun) -> JudgedApplication {
         let (heard, unheard): (Vec<NodeId>, Vec<NodeId>) = seen.control.keys().partition(has_answered);
         answers += seen.answers + heard.len() as u64;
         let name = &invariant.name;
-        if heard.is_empty() || (!unheard.is_empty() && seen.is_answered_by_all()) {
+        if heard.is_empty() && invariant.holds != Holds::Always && seen.after_recovery.is_some() {
+            doubts.insert(INVARIANTS, format!("no node has answered `{name}` after the recovery"));
+        } else if heard.is_empty() || (!unheard.is_empty() && seen.is_answered_by_all()) {
             leave_out(format!("`{name}` at {} after the recovery", stores::ids::list(&unheard)));
         } else if invariant.holds == Holds::Equal && heard.len() == 1 {
             leave_out(format!("whether `{name}` is equal, because only one node answers it"));
         }
     }
+    if let Some(load) = &application.load {
+        judged.refusal = load_failures::without_fault(&plan.suite, recorded, load);
+        let doubt = judged.refusal.clone().or_else(|| load_failures::after_restore(recorded, load));
+        judged.remarks.extend(load_failures::remark(load).filter(|_| judged.refusal.is_none()));
+        doubts.extend(doubt.map(|why| (LOAD, why)));
+    }
     let starts = application.load.as_ref().map_or(0, |load| load.starts);
     for (name, examined, unit) in [(INVARIANTS, answers, "answers"), (LOAD, starts, "starts")] {
         let verdict = match failures(name, &facts, record, &recorded.restores).into_iter().next() {
             Some(Failure { summary, evidence, .. }) => violated(summary, evidence),
+            None if let Some(why) = doubts.remove(name) => undecided(why),
             None if examined > 0 => Verdict::Holds(Coverage::new(examined, unit)),
             None => continue,
         };
         judged.checks.push(Check::new(name, expected(name, &plan.suite), verdict));
     }
     if let Some(load) = &application.load {
-        let calls = record.guests.as_ref().map_or((0, 0), |guests| (guests.own_calls, guests.own_calls_ok));
-        judged.vacuous = match calls {
-            (1.., 0) => Some("the load did no work: none of its calls was acknowledged".to_owned()),
-            (0, _) if !load.has_connected => Some("the load did no work: it made no connection".to_owned()),
-            _ => None,
-        };
-        let is_judged = calls.0 > 0 || !application.invariants.is_empty() || recorded.assertions.are_made();
-        let has_codes = facts.load.as_ref().is_some_and(|load| !load.violation_codes.is_empty());
-        let gap = if load.after_recovery == Some(LoadTrial::Undecided) {
-            Some("the load after the recovery, because it did not end")
-        } else if calls.0 > 0 && load_calls::check(&plan.suite).is_none() {
-            Some("the calls of the load, which need the check `linearizable` or `read-after-write`")
-        } else if has_codes && !recorded.restores.is_empty() {
-            Some("the load's own verdicts, because a restore has taken writes back")
-        } else if has_codes && load.successes == 0 && load.violations.is_empty() {
-            Some("the load's own verdict, because none of its starts came to its end")
-        } else {
-            (!is_judged && !has_codes)
-                .then_some("the data of the load. Add `invariants`, or `violation` under `load`")
-        };
-        let item = Item::PartOfCheck(LOAD.to_owned());
-        judged.unchecked.extend(gap.map(|gap| Omission::unjudged(item, format!("not checked: {gap}"))));
+        judge_coverage_of_load(plan, recorded, load, &mut judged);
     }
     judged
+}
+
+/// Notes whether the load has done nothing, or has done work that nothing judges.
+fn judge_coverage_of_load(
+    plan: &Plan,
+    recorded: &RecordedRun,
+    load: &LoadRecord,
+    judged: &mut JudgedApplication,
+) {
+    let Some(record) = &recorded.record else { return };
+    let calls = record.guests.as_ref().map_or((0, 0), |guests| (guests.own_calls, guests.own_calls_ok));
+    judged.vacuous = match calls {
+        (1.., 0) => Some("the load did no work: none of its calls was acknowledged".to_owned()),
+        (0, _) if !load.has_connected => Some("the load did no work: it made no connection".to_owned()),
+        _ => None,
+    };
+    let has_invariants = record.application.iter().any(|application| !application.invariants.is_empty());
+    let is_judged = calls.0 > 0 || has_invariants || recorded.assertions.are_made();
+    let has_codes =
+        plan.suite.system.facts().load.as_ref().is_some_and(|load| !load.violation_codes.is_empty());
+    let gap = if load.after_recovery == Some(LoadTrial::Undecided) {
+        Some("the load after the recovery, because it did not end")
+    } else if calls.0 > 0 && load_calls::check(&plan.suite).is_none() {
+        Some("the calls of the load, which need the check `linearizable` or `read-after-write`")
+    } else if has_codes && load.successes == 0 && load.violations.is_empty() {
+        Some("the load's own verdict, because none of its starts came to its end")
+    } else {
+        (!is_judged && !has_codes)
+            .then_some("the data of the load. Add `invariants`, or `violation` under `load`")
+    };
+    let item = Item::PartOfCheck(LOAD.to_owned());
+    judged.unchecked.extend(gap.map(|gap| Omission::unjudged(item, format!("not checked: {gap}"))));
 }
 
 /// All that violates one of the two checks.
@@ -225,7 +250,7 @@ fn of_invariant(
     Some((what, evidence.collect()))
 }
 
-fn shown(text: &str) -> String {
+pub(crate) fn shown(text: &str) -> String {
     let more = if text.len() > SHOWN_MAX { "..." } else { "" };
     format!("`{}{more}`", visible(&text[..text.floor_char_boundary(SHOWN_MAX)]))
 }

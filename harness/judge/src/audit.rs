@@ -60,6 +60,9 @@ pub struct AuditCoverage {
     /// How many replicas have listed their members after one was removed for good. It is 0 if their lists decide nothing.
     #[serde(skip_serializing_if = "is_zero")]
     pub member_lists: u64,
+    /// Whether a restore has kept the audit from comparing the lists of members.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub skips_members: bool,
     /// The keys whose write or delete has an unknown outcome, and that were compared between replicas.
     #[serde(skip_serializing_if = "is_zero")]
     pub unknown_keys: u64,
@@ -85,6 +88,10 @@ pub(super) struct JudgedAudit {
     pub(super) unchecked: Vec<Omission>,
 }
 
+/// Why the audit compares no lists of members in a run with a restore.
+pub const WHY_NO_MEMBER_LISTS: &str =
+    "a restore may bring back the members of its backup, or those of the first start";
+
 pub(super) fn judge(plan: &Plan, dir: &RunDir, recorded: &RecordedRun) -> JudgedAudit {
     let Some(run) = &recorded.record else { return JudgedAudit::default() };
     // A run that was cut off, or did not recover, says so. That explains why nothing was read.
@@ -100,10 +107,14 @@ pub(super) fn judge(plan: &Plan, dir: &RunDir, recorded: &RecordedRun) -> Judged
         }
     };
     let hits: Vec<Nanos> = run.strikes.iter().map(|hit| hit.at).collect();
-    let coverage = coverage(&record, &hits, &recorded.history);
+    let skips_members = plan.suite.system.facts().has_membership && !recorded.restores.is_empty();
+    let coverage = AuditCoverage { skips_members, ..coverage(&record, &hits, &recorded.history) };
     let mut unchecked = remarks(&coverage);
     let doubt = match &record.removal {
         Some(removal) => members::doubt(removal),
+        None if skips_members => {
+            Some(format!("not checked: the lists of members, because {WHY_NO_MEMBER_LISTS}"))
+        }
         None => members::unproven_removal(plan, recorded),
     };
     unchecked.extend(unchecked_parts(&record));
@@ -333,6 +344,7 @@ fn coverage(record: &AuditRecord, hits: &[Nanos], history: &Recording) -> AuditC
         audited,
         unaudited,
         member_lists,
+        skips_members: false,
         disputed_keys: record.unknown_outcomes.disputes.len() as u64,
         unknown_keys: record.unknown_outcomes.compared,
         blind_hits: hits.iter().copied().filter(|hit| hides_loss(history, newest_read(*hit), *hit)).collect(),

@@ -29,6 +29,8 @@ pub(super) struct RunContext<'a> {
     pub(super) unavailable: Option<&'a str>,
     /// The harness itself may have made a node fail, for this reason.
     pub(super) doubt: Option<&'a str>,
+    /// A part of the store file has failed without any fault, for this reason.
+    pub(super) refusal: Option<&'a str>,
     /// The user cut the run short.
     pub(super) interrupted: Option<Interrupted>,
     /// Why the scenario could not be played to its end.
@@ -66,6 +68,9 @@ pub(super) fn result(
     }
     if let Some(reason) = context.doubt {
         return (Exit::Inconclusive, format!("no verdict: {reason}"));
+    }
+    if let Some(reason) = context.refusal.filter(|_| context.interrupted.is_none()) {
+        return (Exit::Usage, format!("no verdict: {reason}"));
     }
     if let Some(interrupted) = context.interrupted {
         let how = match interrupted {
@@ -167,6 +172,7 @@ mod tests {
             missed: None,
             unavailable: None,
             doubt: None,
+            refusal: None,
             unmeasured: None,
             vacuous: Some("no leader changed"),
         };

@@ -49,6 +49,7 @@ mod leases;
 mod limitations;
 mod limits;
 mod load_calls;
+mod load_failures;
 mod measures;
 mod mixed;
 mod processes;
@@ -66,7 +67,7 @@ mod versions;
 use std::collections::BTreeSet;
 use std::io;
 
-pub use audit::{AuditCoverage, ReplicaDamage, rules as audit_rules};
+pub use audit::{AuditCoverage, ReplicaDamage, WHY_NO_MEMBER_LISTS, rules as audit_rules};
 use checker::verdict::{Cause, Counterexample, Evidence, Summary, Verdict, counted};
 pub use checks::shows_loss;
 pub use claims::Stretch;
@@ -184,6 +185,10 @@ struct Examination {
     doubt: Option<String>,
     /// Why the run has tested too little for a pass.
     vacuous: Option<String>,
+    /// Whether the store file is the cause of that.
+    is_store_file_wrong: bool,
+    /// Why the load of the store file is of no use.
+    refusal: Option<String>,
     remarks: Vec<String>,
 }
 
@@ -196,7 +201,7 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     stated::add(suite, &recorded.steps, &mut checks);
     recorded.leaks = leaks::check(suite, recorded);
     let mut remarks = recorded.reading_remarks.clone();
-    remarks.extend(remark_on_empty_plan(plan));
+    remarks.extend(vacuity::empty_plan(plan));
     remarks.extend(recorded.record.as_ref().and_then(|record| Some(versions_of_nodes(plan, record)?.en)));
     let mut audit = audit::judge(plan, dir, recorded);
     checks.extend(audit.check.take());
@@ -248,11 +253,15 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
         application.unchecked,
     ];
     remarks.extend(exercised.add_unchecked(unchecked.concat()));
-    let vacuous = vacuity::vacuity(plan, recorded, &exercised)
-        .or_else(|| guests::vacuity(suite, recorded))
+    let of_store_file = vacuity::of_store_file(plan, recorded, &exercised)
         .or(application.vacuous)
+        .or_else(|| unchecked::failing_calls(dir, &exercised));
+    let is_store_file_wrong = of_store_file.is_some();
+    let vacuous = of_store_file
+        .or_else(|| vacuity::of_faults(plan, recorded, &exercised))
+        .or_else(|| guests::vacuity(suite, recorded))
         .or_else(|| vacuity::stated_by_steps(plan, recorded))
-        .or_else(|| unchecked::vacuity(plan, dir, recorded, &checks, &exercised));
+        .or_else(|| unchecked::vacuity(plan, dir, recorded, &checks));
     remarks.extend(remarks_on_limits(plan, &checks, recorded));
     implied::mark(&mut checks, suite);
     harm::assign(&mut checks, suite, recorded.record.as_ref());
@@ -266,7 +275,18 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
         thresholds.retain(|threshold| threshold.measure != "faults_installed");
         remarks.push(format!("this run of a kept suite does not show that its bug is fixed: {why}"));
     }
-    Examination { checks, exercised, thresholds, unscaled, doubt, vacuous, remarks }
+    let refusal = application.refusal;
+    Examination {
+        checks,
+        exercised,
+        thresholds,
+        unscaled,
+        doubt,
+        vacuous,
+        is_store_file_wrong,
+        refusal,
+        remarks,
+    }
 }
 
 fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
@@ -274,8 +294,8 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     let plan = dir.plan()?;
     let suite = &plan.suite;
     let mut recorded = evidence::read(dir);
-    let Examination { checks, exercised, thresholds, unscaled, doubt, vacuous, mut remarks } =
-        examine(&plan, dir, &mut recorded, limits);
+    let examined = examine(&plan, dir, &mut recorded, limits);
+    let Examination { checks, exercised, thresholds, unscaled, doubt, vacuous, mut remarks, .. } = examined;
     let lack = lack.or(unscaled.as_ref().map(|_| Lack::Timers));
     let unavailable = unavailable.or(unscaled);
     let interrupted = interruption(&recorded, killed_by_user);
@@ -296,6 +316,7 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
         is_setup_error,
         unavailable: unavailable.as_deref(),
         doubt: doubt.as_deref(),
+        refusal: examined.refusal.as_deref(),
         interrupted,
         missed: missed.as_deref(),
         unmeasured: unmeasured.as_deref(),
@@ -344,11 +365,11 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     };
     judged.exercised.omissions.extend(unchecked::of_verdicts(&judged, &recorded));
     rule::add(suite, &recorded, &mut judged);
-    judged.is_gap = is_gap(&plan, &judged);
+    judged.is_gap = is_gap(&plan, &judged) && !(examined.is_store_file_wrong && judged.rule.is_none());
     Ok(Judgement { room: limits.memory.saturating_sub(recorded.history.bytes()), judged, recorded, plan })
 }
 
-/// The scenario of a rule may be missed. Any other run that is inconclusive may hide a violation.
+/// The scenario of a rule may be missed, and so may the fault of a suite that the gate has added. Any other run that is inconclusive may hide a violation.
 fn is_gap(plan: &Plan, judged: &Judged) -> bool {
     match judged.exit {
         Exit::Inconclusive => judged.rule.is_some(),
@@ -372,13 +393,6 @@ fn caveats(plan: &Plan, exercised: &Exercised, recorded: &RecordedRun) -> String
         caveats.push_str(", with the operator's step for single nodes");
     }
     caveats
-}
-
-fn remark_on_empty_plan(plan: &Plan) -> Option<String> {
-    let is_empty = plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps();
-    is_empty.then(|| {
-        "the plan holds no fault: with these `every` and `for`, none fits into `duration`".to_owned()
-    })
 }
 
 /// Remarks on the exits, the deaths of processes and the alarming log lines that violate nothing. Defects come first.

@@ -29,6 +29,14 @@ pub struct LoadRecord {
     /// How often it has exited with 0, and with a code that is no violation.
     pub successes: u64,
     pub failures: u64,
+    /// When it has first exited with 0 for each node.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub first_successes: BTreeMap<NodeId, Nanos>,
+    /// The first failures after it has worked on the new cluster, and the last failure of all.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub first_failures: Vec<LoadExit>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_failure: Option<LoadExit>,
     /// The exits with a code that the store file lists under `violation`.
     pub violations: Vec<LoadExit>,
     /// `None` unless it was started on the recovered cluster.

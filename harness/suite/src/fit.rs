@@ -1,8 +1,8 @@
-//! Fits the faults of a built-in suite to the failover of another store.
+//! Fits the faults of a suite with `stretch` to the failover of another store.
 //!
 //! The suites are written for a store that replaces its leader within half a second. On a slower store, their faults would end
 //! before anything happens. Invariant: a fault that takes the leader out lasts longer than the failover, and faults that did not
-//! overlap still do not. Deliberately absent: suites of users, which mean what they say.
+//! overlap still do not. The built-in suites have that key. Any other suite means what it says.
 
 use checker::params::Param;
 use events::moment::Moment;

@@ -64,6 +64,12 @@ pub struct Suite {
     pub duration_ns: u64,
     /// The faults; `None` for a run without any.
     pub faults: Option<FaultPlan>,
+    /// Whether `run` is to stretch the faults to the failover time of the store. A plan has the result, and so lacks this.
+    #[serde(skip)]
+    pub stretch: bool,
+    /// Whether a run is vacuous unless a call that was sent again under its id gets an answer.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_answered_retry: bool,
     /// The scenario that replaces `faults`. `None` for a run without one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub script: Option<Script>,

@@ -49,6 +49,8 @@ fn suite(vocabulary: &Vocabulary) -> Value {
         "duration": duration("How long faults are injected.", None),
         "faults": faults(vocabulary),
         "quiesce": duration("The longest that the cluster may take to acknowledge writes again after everything is healed. A store file's `recovery` replaces the default.", Some(decode::QUIESCE)),
+        "stretch": { "type": "boolean", "default": false, "description": "On a store of yours, `run` makes the faults outlast its failover time, and demands a change of the leader." },
+        "needs-answered-retry": { "type": "boolean", "default": false, "description": "On a store of yours, the run is vacuous unless a call that was sent again under its id gets an answer." },
         "audit": audit(),
         "checks": checks(vocabulary),
         "thresholds": thresholds(&vocabulary.measures),

@@ -1,4 +1,4 @@
-//! With `--store`: measures how long the store needs to replace its leader, and fits built-in suites and portable scenarios to that.
+//! Measures how long a store needs to replace its leader, and fits portable scenarios and the suites with `stretch` to that.
 //!
 //! Invariant: a violation in a measurement fails the command, as that of any run does. So a command without partitions is measured
 //! with its own faults.
@@ -11,7 +11,6 @@ use units::duration_text;
 
 use super::sources::{GatePart, LoadedSuite};
 use super::{Args, Job};
-use crate::cli::builtin_suites;
 use crate::interrupt::runner;
 use crate::judge::Judged;
 use crate::plan::Demands;
@@ -22,13 +21,13 @@ use crate::suite::{FaultPlan, FaultUse, Language, Replaced, Suite};
 
 /// Whether this suite is fitted to its store, and must see a new leader to pass.
 pub(super) fn applies(args: &Args, loaded: &LoadedSuite) -> bool {
-    is_built_in_for_other_store(args, loaded)
+    is_stretched(args, loaded)
         && loaded.suite.system.nodes > 1
         && loaded.suite.faults_against_leader().next().is_some()
 }
 
-fn is_built_in_for_other_store(args: &Args, loaded: &LoadedSuite) -> bool {
-    args.store.is_some() && !loaded.is_found && builtin_suites::all().any(|suite| suite.text == &*loaded.text)
+fn is_stretched(args: &Args, loaded: &LoadedSuite) -> bool {
+    loaded.suite.stretch && (args.store.is_some() || loaded.suite.system.facts().has_store_file)
 }
 
 /// Whether this is a portable scenario on a store whose failover can be measured.
@@ -41,9 +40,9 @@ fn is_measurable_scenario(args: &Args, loaded: &LoadedSuite) -> bool {
         && scenario::is_scenario(loaded.text.as_bytes())
 }
 
-/// Fits the built-in suites as far as that needs no run: their workload, and their faults if the store file states its failover.
+/// Fits the suites with `stretch` as far as that needs no run: their workload, and their faults if the store file states its failover.
 pub(super) fn fit_to_stated(args: &Args, loaded: &mut [LoadedSuite]) {
-    for entry in loaded.iter_mut().filter(|entry| is_built_in_for_other_store(args, entry)) {
+    for entry in loaded.iter_mut().filter(|entry| is_stretched(args, entry)) {
         entry.suite.fit_workload();
         if let Some(failover_ns) = stated_failover_ns(&entry.suite) {
             fit(args, entry, failover_ns);

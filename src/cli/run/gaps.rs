@@ -41,7 +41,7 @@ pub(super) fn report(
     add_suites(&mut report, &own, &store);
     add_functions(&mut report, args, &own, &store);
     add_other_faults(&mut report, &store);
-    add_application(&mut report, &store, judged);
+    add_application(&mut report, &own, &store);
     if own.iter().all(|loaded| loaded.word != optional::UPGRADE) {
         report.add_gap("an upgrade", judge::NotTested::NoOldVersion.why());
     }
@@ -124,8 +124,8 @@ fn add_other_faults(report: &mut GateReport, store: &StoreFacts) {
     );
 }
 
-fn add_application(report: &mut GateReport, store: &StoreFacts, judged: &[Judged]) {
-    let has_retried = judged.iter().any(|run| run.exercised.clients.retries > Some(0));
+fn add_application(report: &mut GateReport, own: &[&LoadedSuite], store: &StoreFacts) {
+    let tests_retries = own.iter().any(|loaded| loaded.suite.needs_answered_retry);
     for (part, missing) in store.application_parts() {
         let keys = Vec::from_iter(missing.iter().map(|key| (*key).to_owned()));
         match part {
@@ -133,7 +133,7 @@ fn add_application(report: &mut GateReport, store: &StoreFacts, judged: &[Judged
                 let condition = if part == RETRIES { "if the store deduplicates requests, " } else { "" };
                 report.add_gap(part, condition.to_owned() + &judge::NotTested::MissingKeys { keys }.why());
             }
-            RETRIES if !has_retried => report.add_gap(part, "no retry was answered"),
+            RETRIES if !tests_retries => report.add_gap(part, "`raftcheck run retries` tests this"),
             BACKUPS => report.add_gap(part, "`raftcheck ask can I restore my backup` tests this"),
             _ => {}
         }

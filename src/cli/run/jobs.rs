@@ -13,7 +13,7 @@ use super::gate::is_kept;
 use super::part_file::PartFile;
 use super::share::Share;
 use super::sources::{GatePart, LoadedSuite};
-use super::{Args, Net, cells, failover, load, optional};
+use super::{Args, Net, cells, failover, load};
 use crate::cli::up::host::Host;
 use crate::interrupt::{self, runner};
 
@@ -145,10 +145,7 @@ impl Job<'_> {
         } else {
             Demands {
                 is_optional: matches!(part, GatePart::Optional(_)),
-                // The gate lists this gap by itself.
-                answered_retry: word == optional::RETRIES
-                    && !args.is_gate
-                    && suite.system.facts().has_store_file,
+                answered_retry: suite.needs_answered_retry && suite.system.facts().has_store_file,
                 ..Demands::gate(needs_leader_change)
             }
         };

@@ -17,7 +17,7 @@ pub(in crate::cli) const UPGRADE: &str = "rolling-upgrade";
 /// A restart shows whether each kind of data is in the log and in the snapshots.
 const FOR_WORKLOADS: &str = "restart";
 /// The suite in which answers are lost, and the workloads that it can take. Those that show a repeated update best come first.
-pub(super) const RETRIES: &str = "retries";
+const RETRIES: &str = "retries";
 const RETRIED: [&str; 4] = ["append", "counter", "txn", "register"];
 /// These suites are half as long as the others.
 const DURATION_NS: u64 = 15_000_000_000;

@@ -6,8 +6,8 @@ use stores::application::{OWN_INVARIANTS, OWN_LOAD, RETRIES};
 use suite::{FaultPlan, FaultUse, Suite};
 
 use super::{
-    DELETED_KEYS, EARLIER_FILES, EMPTY_VALUES, FEWER_MEMBERS, LARGE_VALUES, MANY_KEYS, Scope, Topic,
-    UNSYNCED_NAMES,
+    DELETED_KEYS, EARLIER_FILES, EMPTY_VALUES, FEWER_MEMBERS, LARGE_VALUES, MANY_KEYS, MEMBERS_AFTER_RESTORE,
+    Scope, Topic, UNSYNCED_NAMES,
 };
 use crate::optional_fault::OptionalFault;
 use crate::situations::Situation;
@@ -111,6 +111,10 @@ impl Scope {
             if is_tested {
                 self.count(Topic::Data, name, 1);
             }
+        }
+        if audit.skips_members {
+            let reason = NotTested::Undecided { why: judge::WHY_NO_MEMBER_LISTS.to_owned() };
+            self.leave_out(Topic::Data, MEMBERS_AFTER_RESTORE, reason);
         }
         for method in audit.audited.values() {
             self.count(Topic::Replicas, method.text(), 1);

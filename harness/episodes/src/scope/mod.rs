@@ -23,6 +23,7 @@ pub const LARGE_VALUES: &str = "large values";
 const EMPTY_VALUES: &str = "empty values";
 const DELETED_KEYS: &str = "deleted keys";
 const UNSYNCED_NAMES: &str = "the loss of unsynced file names";
+const MEMBERS_AFTER_RESTORE: &str = "the lists of members after a restore";
 const FEWER_MEMBERS: &str = "a member that is removed for good";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -25,6 +25,7 @@ use rundir::{FaultOutcome, FaultSpan, Nanos, without_numbers};
 use serde::{Deserialize, Serialize};
 use stalls::SymbolLevel;
 use stores::system::NodeId;
+pub(crate) use success::disturbances;
 pub use success::{CallSuccess, FailingCalls};
 
 use super::audit::AuditCoverage;

@@ -207,7 +207,7 @@ impl<'h> Tally<'h> {
 }
 
 /// The times of the faults. No file says when the effect of a step ends, so the first step that acts lasts until the recovery.
-fn disturbances(suite: &Suite, recorded: &RecordedRun) -> Vec<Range<Nanos>> {
+pub(crate) fn disturbances(suite: &Suite, recorded: &RecordedRun) -> Vec<Range<Nanos>> {
     let mut expects_failures = false;
     if let Some(script) = &suite.script {
         script.walk(&mut |step| {

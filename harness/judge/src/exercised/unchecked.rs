@@ -129,13 +129,18 @@ fn holds(checks: &[Check], name: &str) -> bool {
 
 /// The checks of logs and status that had nothing to examine, and so have no verdict.
 fn left_out(suite: &Suite, checks: &[Check]) -> Option<Omission> {
+    let names = Vec::from_iter(without_reports(suite, checks).map(|used| used.check.as_str()));
+    of_checks(&names, "The logs and the status showed nothing to examine")
+}
+
+fn without_reports<'s>(suite: &'s Suite, checks: &[Check]) -> impl Iterator<Item = &'s CheckUse> {
     let facts = suite.system.facts();
     // `never` gets a remark of its own, which says where to look.
-    let names = suite.checks.iter().map(|used| used.check.as_str()).filter(|name| *name != "never");
-    let names: Vec<&str> = names
-        .filter(|name| reported::decides(name, &facts) && checks.iter().all(|check| check.name != *name))
-        .collect();
-    of_checks(&names, "The logs and the status showed nothing to examine")
+    suite.checks.iter().filter(move |used| {
+        used.check != "never"
+            && reported::decides(&used.check, &facts)
+            && checks.iter().all(|check| check.name != used.check)
+    })
 }
 
 /// The checks that the logs and the status of the store could decide, and that the suite does not list.
@@ -259,25 +264,27 @@ fn functions_without_success(suite: &Suite, recorded: &RecordedRun) -> Vec<Omiss
     functions.into_iter().map(remark).collect()
 }
 
-/// Why the calls and the checks say too little for a pass, if they do.
-pub(crate) fn vacuity(
-    plan: &Plan,
-    dir: &RunDir,
-    recorded: &RecordedRun,
-    checks: &[Check],
-    exercised: &Exercised,
-) -> Option<String> {
-    // The cells of a question share one list of checks, and some are meant to make the calls fail.
-    let is_question =
-        || std::fs::read(dir.file("suite.yaml")).is_ok_and(|text| suite::has_any_key(&text, &["question"]));
+/// The cells of a question share one list of checks, and some are meant to make the calls fail.
+fn is_question(dir: &RunDir) -> bool {
+    std::fs::read(dir.file("suite.yaml")).is_ok_and(|text| suite::has_any_key(&text, &["question"]))
+}
+
+/// Why the calls say too little for a pass, if too few of them succeed without a fault.
+pub(crate) fn failing_calls(dir: &RunDir, exercised: &Exercised) -> Option<String> {
     let hint = ". If the store limits its rate, state a lower `rate` under `client.limits` in its file";
-    let failing = exercised.call_success.failing().map(|calls| calls.text(Language::En) + hint);
-    if let Some(why) = failing.or_else(|| idle_named_check(plan, recorded, checks))
-        && !is_question()
-    {
-        return Some(why);
-    }
-    idle_history_checks(&plan.suite, recorded, checks)
+    exercised
+        .call_success
+        .failing()
+        .filter(|_| !is_question(dir))
+        .map(|calls| calls.text(Language::En) + hint)
+}
+
+/// Why the checks say too little for a pass, if they do.
+pub(crate) fn vacuity(plan: &Plan, dir: &RunDir, recorded: &RecordedRun, checks: &[Check]) -> Option<String> {
+    let is_about_locks = plan.demands.every_fault && plan.suite.script.is_none();
+    let idle = idle_named_check(plan, recorded, checks)
+        .or_else(|| uncontended_locks(recorded, checks).filter(|_| is_about_locks));
+    idle.filter(|_| !is_question(dir)).or_else(|| idle_history_checks(&plan.suite, recorded, checks))
 }
 
 /// Why a check holds only because it had nothing to judge, if it does.
@@ -298,10 +305,13 @@ fn why_idle(suite: &Suite, check: &Check, recorded: &RecordedRun) -> Option<Stri
 /// Why the run is vacuous, if a check that the suite names had nothing to judge. Kept suites are exempt: a
 /// hunt has chosen their checks, and the state of the finding reports what they have missed.
 fn idle_named_check(plan: &Plan, recorded: &RecordedRun, checks: &[Check]) -> Option<String> {
-    let is_named = |check: &&Check| {
-        !plan.demands.is_kept_suite && find(&plan.suite, &check.name).is_some_and(|used| used.named)
-    };
-    let why = checks.iter().filter(is_named).find_map(|check| why_idle(&plan.suite, check, recorded))?;
+    if plan.demands.is_kept_suite || checks.is_empty() {
+        return None;
+    }
+    let is_named = |check: &&Check| find(&plan.suite, &check.name).is_some_and(|used| used.named);
+    let unreported = without_reports(&plan.suite, checks).find(|used| used.named && plan.demands.every_fault);
+    let why = (checks.iter().filter(is_named).find_map(|check| why_idle(&plan.suite, check, recorded)))
+        .or(unreported.map(|used| format!("the logs and the status showed nothing for `{}`", used.check)))?;
     Some(format!("{why}. Give that check something to judge, or do not name it"))
 }
 

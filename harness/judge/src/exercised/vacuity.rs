@@ -8,9 +8,9 @@ use std::collections::BTreeSet;
 use checker::history::{Operation, visible};
 use rundir::application::RetryCounts;
 use rundir::plan::Plan;
-use rundir::{FaultOutcome, FaultSpan, Nanos};
+use rundir::{FaultOutcome, FaultSpan, Nanos, RunRecord};
 
-use super::{Exercised, Skipped};
+use super::{Exercised, Item, Omission, Skipped};
 use crate::evidence::RecordedRun;
 use crate::limitations::{Effect, reason};
 
@@ -29,8 +29,8 @@ pub(super) fn unreached_data(recorded: &RecordedRun) -> Option<String> {
     })
 }
 
-/// Why a run without a violation says too little for a pass, if it does.
-pub(crate) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised) -> Option<String> {
+/// Why no run can pass until the store file is corrected, if that is so.
+pub(crate) fn of_store_file(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised) -> Option<String> {
     let record = recorded.record.as_ref()?;
     if exercised.unreached_data.is_some() {
         return exercised.unreached_data.clone();
@@ -43,6 +43,12 @@ pub(crate) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised
             answer.unwrap_or_default()
         ));
     }
+    None
+}
+
+/// Why the situation that the suite is about has not come about, if it has not.
+pub(crate) fn of_faults(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised) -> Option<String> {
+    let record = recorded.record.as_ref()?;
     let spans = &recorded.faults.spans;
     let could_never = |skipped: &&Skipped| {
         let is_no_chance =
@@ -52,6 +58,12 @@ pub(crate) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised
     if let Some(Skipped { fault, why, .. }) = exercised.skipped.iter().find(could_never) {
         return Some(format!("`{fault}` could never be installed: {}", visible(why)));
     }
+    if plan.demands.every_fault
+        && recorded.is_whole()
+        && let Some(why) = without_effect(plan, record, exercised)
+    {
+        return Some(why);
+    }
     if plan.demands.answered_retry && record.retries.is_none_or(|retries| retries.answered == 0) {
         return Some(why_no_retry(record.retries));
     }
@@ -59,6 +71,32 @@ pub(crate) fn vacuity(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised
         "the suite takes the leader out, and no other node ever took over. Run it for longer, or state `failover:` in the \
          store file if a failover takes long"
             .to_owned()
+    })
+}
+
+/// What has never taken effect: all the faults of a mix, or one kind of step.
+fn without_effect(plan: &Plan, record: &RunRecord, exercised: &Exercised) -> Option<String> {
+    let faults = plan.suite.faults.as_ref()?;
+    let of_fault = |omission: &&Omission| matches!(omission.item, Item::Fault(_));
+    let idle = exercised.omissions.iter().find(of_fault).map(|idle| exercised.missed_aim().unwrap_or(idle));
+    if faults.steps.is_empty() {
+        let why = idle.map(Omission::to_string).or_else(|| empty_plan(plan));
+        return why.filter(|_| exercised.struck.is_empty());
+    }
+    let moment = record.missed_moments.keys().find(|name| !record.moments.contains_key(*name));
+    let writes =
+        plan.suite.writes_steps().map(|step| step.name()).find(|name| !exercised.writes.contains(*name));
+    (idle.map(Omission::to_string))
+        .or(moment.map(|name| {
+            format!("the moment `{name}` never came. `within` under `faults` sets how long a step waits")
+        }))
+        .or(writes.map(|name| format!("the step `{name}` was never carried out in full")))
+}
+
+pub(crate) fn empty_plan(plan: &Plan) -> Option<String> {
+    let is_empty = plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps();
+    is_empty.then(|| {
+        "the plan holds no fault: with these `every` and `for`, none fits into `duration`".to_owned()
     })
 }
 
@@ -108,7 +146,7 @@ pub(crate) fn stated_by_steps(plan: &Plan, recorded: &RecordedRun) -> Option<Str
 mod tests {
     use nemesis::target::Effect;
     use rundir::plan::Demands;
-    use rundir::{FaultEvent, FaultLine, LeaderRecord, Phase, PhaseRecord, RunRecord};
+    use rundir::{FaultEvent, FaultLine, LeaderRecord, Phase, PhaseRecord};
 
     use super::*;
     use crate::FaultCounts;
@@ -149,11 +187,29 @@ mod tests {
         let mut recorded = RecordedRun { record: Some(RunRecord::empty()), ..RecordedRun::default() };
         let lines: Vec<FaultLine> = events.chars().enumerate().filter_map(line).collect();
         recorded.faults.spans = FaultSpan::all(&lines, None);
+        recorded.faults.injected = events.matches('P').map(|_| "pause".to_owned()).collect();
         recorded
     }
 
     fn lack(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
-        vacuity(plan, recorded, &Exercised::new(plan, recorded, &[]))
+        of_faults(plan, recorded, &Exercised::new(plan, recorded, &[]))
+    }
+
+    #[test]
+    fn a_mix_needs_one_fault_with_an_effect_and_steps_need_each_of_theirs() {
+        let demands = Demands { every_fault: true, ..Demands::default() };
+        let mut idle = recorded("Pp");
+        idle.faults.injected.clear();
+        assert!(lack(&plan(MIX, demands), &idle).unwrap().starts_with("no `pause` took effect"));
+        let why = lack(&plan(STEPS, demands), &recorded("Pp"));
+        assert_eq!(why.as_deref(), Some("no `kill` took effect (the run never came to it)"));
+
+        let waiting = plan("{ steps: [{ wait: snapshot }, { pause: { for: 1s } }] }", demands);
+        let mut run = recorded("Pp");
+        run.record.as_mut().unwrap().missed_moments.insert("snapshot".to_owned(), 1);
+        assert!(lack(&waiting, &run).unwrap().starts_with("the moment `snapshot` never came"));
+        run.record.as_mut().unwrap().moments.entry("snapshot".to_owned()).or_default();
+        assert_eq!(lack(&waiting, &run), None);
     }
 
     #[test]

@@ -5,6 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
+use std::path::Path;
 
 use checker::history::visible;
 use checker::verdict::{Actor, Evidence, Verdict, counted};
@@ -59,6 +60,8 @@ pub struct Assertions {
     failures: Vec<FailedAssertion>,
     /// Each assertion that wants to be reached, and whether it was.
     pub reached: BTreeMap<String, bool>,
+    /// The first failed assertion of the load, in a run with a restore.
+    pub of_load_across_restore: Option<String>,
     is_built_without_cgo: bool,
     /// The nodes whose disks a fault has made return errors.
     failing_disks: BTreeSet<String>,
@@ -118,27 +121,35 @@ impl Assertions {
 
     pub(crate) fn read(dir: &RunDir) -> Self {
         let mut all = Self { failing_disks: failing_disks(dir), ..Self::default() };
-        // The load cannot know which of its writes a restore has taken back.
-        let of_load = Restores::read(dir, &dir.fault_spans())
-            .is_empty()
-            .then(|| (LOAD.to_owned(), dir.file(LOAD_FOLDER)));
-        for (node, directory) in dir.node_dirs().unwrap_or_default().into_iter().chain(of_load) {
-            let files = fs::read_dir(directory).into_iter().flatten().flatten();
-            let mut files: Vec<_> = files
-                .filter(|file| file.file_name().to_string_lossy().starts_with(ASSERTIONS_FILES))
-                .map(|file| file.path())
-                .collect();
-            files.sort();
-            for line in files.iter().flat_map(|file| lines(file)) {
-                // The SDKs write other lines too, and a kill may cut one off.
-                let Ok(Line { antithesis_assert }) = serde_json::from_slice(&line) else { continue };
-                match serde_json::from_value(antithesis_assert) {
-                    Ok(assertion) => all.add(&node, assertion),
-                    Err(_) => all.unreadable += 1,
-                }
-            }
+        for (node, directory) in dir.node_dirs().unwrap_or_default() {
+            all.add_folder(&node, &directory);
+        }
+        if Restores::read(dir, &dir.fault_spans()).is_empty() {
+            all.add_folder(LOAD, &dir.file(LOAD_FOLDER));
+        } else {
+            // The load cannot know which of its writes a restore has taken back.
+            let mut of_load = Self::default();
+            of_load.add_folder(LOAD, &dir.file(LOAD_FOLDER));
+            all.of_load_across_restore = of_load.failures.into_iter().next().map(|failed| failed.message);
         }
         all
+    }
+
+    fn add_folder(&mut self, node: &str, directory: &Path) {
+        let files = fs::read_dir(directory).into_iter().flatten().flatten();
+        let mut files: Vec<_> = files
+            .filter(|file| file.file_name().to_string_lossy().starts_with(ASSERTIONS_FILES))
+            .map(|file| file.path())
+            .collect();
+        files.sort();
+        for line in files.iter().flat_map(|file| lines(file)) {
+            // The SDKs write other lines too, and a kill may cut one off.
+            let Ok(Line { antithesis_assert }) = serde_json::from_slice(&line) else { continue };
+            match serde_json::from_value(antithesis_assert) {
+                Ok(assertion) => self.add(node, assertion),
+                Err(_) => self.unreadable += 1,
+            }
+        }
     }
 
     fn add(&mut self, node: &str, assertion: Assertion) {

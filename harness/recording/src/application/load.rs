@@ -35,7 +35,8 @@ const PREPARE_LIMIT: Duration = Duration::from_secs(120);
 /// How long a load may take to exit after SIGTERM.
 const GRACE: Duration = Duration::from_secs(1);
 const LINES_KEPT: usize = 4;
-const VIOLATIONS_MAX: usize = 20;
+/// How many violations and how many failures are recorded.
+const EXITS_MAX: usize = 40;
 const SOCKET: &str = "socket";
 /// The exit code of a shell for a program that it cannot run.
 const CANNOT_RUN: i32 = 127;
@@ -180,9 +181,16 @@ impl Load {
         }
         let is_violation = self.is_violation(exit);
         self.note(|record| match exit.code {
-            0 => record.successes += 1,
-            _ if !is_violation => record.failures += 1,
-            _ if record.violations.len() < VIOLATIONS_MAX => record.violations.push(exit.clone()),
+            0 => {
+                record.successes += 1;
+                record.first_successes.entry(exit.node).or_insert(exit.at);
+            }
+            _ if !is_violation => {
+                record.failures += 1;
+                record.last_failure = Some(exit.clone());
+                record.first_failures.extend((record.first_failures.len() < EXITS_MAX).then(|| exit.clone()));
+            }
+            _ if record.violations.len() < EXITS_MAX => record.violations.push(exit.clone()),
             _ => {}
         });
     }
@@ -234,7 +242,10 @@ impl Load {
         self.until_it_works(LoadCommand::Run, is_enough)
             .await
             .map_err(|exits| why_it_fails("the load", &exits))?;
-        self.note(|record| record.has_connected = connections() > before);
+        self.note(|record| {
+            record.has_connected = connections() > before;
+            record.first_failures.clear();
+        });
         Ok(())
     }
 

@@ -108,6 +108,13 @@ pub(super) fn file(
     Some((question?, suites))
 }
 
+/// A key that is `true` or, by default, `false`.
+fn flag(fields: &mut Fields<'_>, key: &'static str, out: &mut Diagnostics) -> Option<bool> {
+    let Some(entry) = fields.take(key) else { return Some(false) };
+    let text = &crate::fields::scalar(&entry.value, "`true` or `false`", out)?.text;
+    Some(crate::settings::word(&entry.value, text, &["true", "false"], key, out)? == "true")
+}
+
 /// Reads one suite; `others` are the other cells of its matrix.
 fn suite(
     root: &YamlNode,
@@ -151,6 +158,8 @@ fn suite(
     if let (Some(script), Some(expect)) = (script, &expect) {
         checks::warn_of_undecided(root, script, expect, vocabulary, out);
     }
+    let [stretch, needs_answered_retry] =
+        ["stretch", "needs-answered-retry"].map(|key| flag(&mut fields, key, out));
     // Read before, and by their own files.
     fields.take("matrix");
     fields.take("question");
@@ -180,6 +189,8 @@ fn suite(
         warm_up_ns: warm_up?.ns,
         duration_ns: duration?.ns,
         faults: faults.value?,
+        stretch: stretch?,
+        needs_answered_retry: needs_answered_retry?,
         script: steps.value?,
         quiesce_ns: quiesce?.ns,
         is_quiesce_guessed: root.entry("quiesce").is_none() && system.entry.is_some_and(lacks_recovery),
