@@ -10,7 +10,7 @@ use crate::support::{Place, copy_run, json};
 const HOSTILE: &str = "</script><img src=x onerror=\"alert('1')\">";
 
 #[test]
-fn a_violation_counts_until_its_seed_passes_or_the_store_changes() {
+fn a_violation_counts_until_the_store_changes() {
     let (place, first) = saved_run("stale");
     let cell = place.out().join("stale");
     let original = json(&first.join("env.json"));
@@ -24,6 +24,7 @@ fn a_violation_counts_until_its_seed_passes_or_the_store_changes() {
             .map(|line| line.replace("--seed 1", &format!("--seed {seed}")))
             .into();
         (verdict["seed"], verdict["exit"]) = (seed.into(), json!(util::exit::Exit::AsExpected));
+        verdict["checks"] = json!([]);
         fs::write(run.join("verdict.json"), verdict.to_string()).expect("written");
         let mut environment = original.clone();
         environment["started"] = started.into();
@@ -43,24 +44,49 @@ fn a_violation_counts_until_its_seed_passes_or_the_store_changes() {
     place.typed("summary runs").prints("1 of 1 run as expected").prints("**PASS**").prints("3 earlier runs");
     later("e", 501, "2999-01-01T00:00:02Z", unchanged);
     place.typed("summary runs").prints("3 of 4 runs as expected");
+    // Neither does its own seed.
     later("f", 1, "2999-01-01T00:00:03Z", unchanged);
+    place.typed("summary runs").prints("raftcheck: FAIL").prints("4 of 5 runs as expected");
+    later("g", 1, "2999-01-01T00:00:04Z", "fixed");
     place
         .typed("summary runs")
-        .prints("4 of 4 runs as expected")
-        .prints("2 earlier runs of the same commands, 1 of them not as expected")
+        .prints("2 of 2 runs as expected")
+        .prints("5 earlier runs of the same commands, 1 of them not as expected")
         .prints("seed 1: violated: linearizable");
     assert_eq!(place.typed("summary runs --annotations").exits(0).stdout, "");
-    place.typed("summary runs --all").prints("5 of 6 runs as expected");
+    place.typed("summary runs --all").prints("6 of 7 runs as expected");
     place.typed("report runs").exits(0);
     let page = fs::read_to_string(place.out().join("index.html")).unwrap();
     assert!(
-        page.contains(">PASS</span> 4 of 4 runs") && page.contains("2 earlier runs, not counted"),
+        page.contains(">PASS</span> 2 of 2 runs") && page.contains("5 earlier runs, not counted"),
         "{page}"
     );
     // A run that was killed before its verdict is no pass.
     fs::remove_file(cell.join("c/verdict.json")).expect("removed");
     let done = place.typed("summary runs").prints("no readable result");
     assert!(!done.stdout.contains("PASS"), "{done}");
+}
+
+#[test]
+fn a_pass_with_another_value_from_the_environment_replaces_nothing() {
+    let (place, failed) = saved_run("stale");
+    let passed = place.out().join("stale/later");
+    copy_run(&failed, &passed);
+    let mut verdict = json(&passed.join("verdict.json"));
+    (verdict["exit"], verdict["checks"]) = (json!(util::exit::Exit::AsExpected), json!([]));
+    fs::write(passed.join("verdict.json"), verdict.to_string()).expect("written");
+    let describe = |run: &std::path::Path, started: &str, fingerprint: &str| {
+        let mut environment = json(&run.join("env.json"));
+        (environment["started"], environment["fingerprint"]) = (started.into(), fingerprint.into());
+        fs::write(run.join("env.json"), environment.to_string()).expect("written");
+    };
+    describe(&failed, "2998-01-01T00:00:00Z", "old-code-one");
+    for (fingerprint, result) in
+        [("old-code-two", "FAIL"), ("new-code-two", "FAIL"), ("new-code-one", "PASS")]
+    {
+        describe(&passed, "2999-01-01T00:00:00Z", fingerprint);
+        place.typed("summary runs").prints(&format!("raftcheck: {result}"));
+    }
 }
 
 #[test]

@@ -7,7 +7,7 @@ use report::Reporter;
 use rundir::plan::Plan;
 use rundir::{Phase, RunEvent};
 use runs::{RunRequest, Runner};
-use util::exit::Exit;
+use util::exit::{Exit, Failure};
 
 use crate::support::{Place, verdict};
 
@@ -27,12 +27,16 @@ impl Reporter for AfterWarmUp<'_> {
 }
 
 fn run(runner: &Runner, steps: &str, after_warm_up: &(dyn Fn() + Sync)) -> Judged {
+    attempt(runner, steps, after_warm_up).unwrap()
+}
+
+fn attempt(runner: &Runner, steps: &str, after_warm_up: &(dyn Fn() + Sync)) -> Result<Judged, Failure> {
     let text = crate::runs::suite("", &[steps]);
     let suite = suite::read("library.yaml", text.as_bytes(), &[], &suite::vocabulary());
     let suite = suite.unwrap_or_else(|problems| panic!("{problems}"));
     let version = runner.probe(&suite, "library.yaml").unwrap();
     let request = RunRequest { version: &version, ..RunRequest::new(&suite, &text, "", 1) };
-    runner.execute(&request, &Place::new().out(), &AfterWarmUp(after_warm_up)).unwrap()
+    runner.execute(&request, &Place::new().out(), &AfterWarmUp(after_warm_up))
 }
 
 #[test]
@@ -49,4 +53,13 @@ fn a_run_gets_its_verdict_while_that_of_another_runner_is_interrupted() {
     assert_eq!(verdict(&serde_json::json!(whole), "linearizable"), "holds");
     assert!(whole.calls.ok > 0 && !first.interrupt().is_requested());
     assert_eq!(cut_short.exit, Exit::Interrupted, "{}", cut_short.headline);
+}
+
+#[test]
+fn a_panic_in_one_run_is_a_failure_of_the_harness_and_spares_the_next_run() {
+    let runner = Runner::new(env!("CARGO_BIN_EXE_raftcheck"));
+    let failure =
+        attempt(&runner, crate::runs::ONE_FAULT, &|| panic!("planted")).expect_err("it has panicked");
+    assert!(failure.exit == Exit::Harness && failure.message.contains("planted"), "{failure}");
+    assert_eq!(run(&runner, crate::runs::ONE_FAULT, &|| ()).exit, Exit::AsExpected);
 }

@@ -28,6 +28,7 @@ mod hosts;
 mod hunt;
 mod layers;
 mod lazy;
+mod leftovers;
 mod library;
 mod machine;
 mod maintenance;

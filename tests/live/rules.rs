@@ -252,3 +252,13 @@ fn no_scenario_accuses_a_correct_store() {
         bundled(settings).exits(0).prints("held        log-matching");
     }
 }
+
+#[test]
+fn a_store_file_whose_data_no_power_failure_reaches_fails_the_gate() {
+    if crate::support::lacks_fuse("the power failures of the gate") {
+        return;
+    }
+    let store = crate::support::twin::twin("register").functions(&["read", "write"]).store("failover: 1s");
+    let place = store.replace("DATA: \"{data}\"", "DATA: \"{shared}\"").place();
+    place.typed("run --store store.yaml --nodes 1 --for 4s --seed 1").exits(4).prints("keeps data outside");
+}

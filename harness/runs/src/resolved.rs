@@ -173,7 +173,7 @@ mod tests {
                      checks: [election-safety]\nexpect: safe\n";
         for suite in [suite(include_str!("../../../suites/partition.yaml")), suite(steps)] {
             let read: serde_json::Value = serde_yaml::from_str(&resolved(&suite)).unwrap();
-            assert_eq!(serde_json::from_value::<Suite>(read).unwrap(), suite);
+            assert_eq!(serde_json::from_value::<Suite>(read).unwrap(), Suite { stretch: false, ..suite });
         }
     }
 }

@@ -10,7 +10,7 @@ fn a_step_grants_no_lease_beside_a_workload_that_would_misjudge_it() {
 }
 
 #[test]
-fn a_stated_failover_stretches_the_built_in_suites_only() {
+fn a_stated_failover_stretches_only_the_suites_that_ask_for_it() {
     let own =
         "duration: 2s\nfaults: { every: 500ms, mix: [{ partition: { shape: isolate-leader, for: 1s } }] }";
     let place = twin("echo").nodes(3).store(LEADER).store("failover: 20s").suite(own).place();
@@ -22,6 +22,8 @@ fn a_stated_failover_stretches_the_built_in_suites_only() {
     };
     assert!(seconds("partition")[0] >= 30);
     assert_eq!(seconds("suite.yaml"), [1, 1]);
+    place.write("copy.yaml", place.typed("list suites partition").stdout + "# This is mine.\n");
+    assert!(seconds("copy.yaml")[0] >= 30);
 }
 
 #[test]

@@ -188,8 +188,12 @@ pub(super) fn audited_restore() -> Pair {
         "restore-backup: {}",
         "wait: write",
     ];
-    let store = store_with_backups().suite("audit: { keys: 30 }").faults(&steps);
+    let store = store_with_backups()
+        .store("membership: { get: /members }")
+        .suite("audit: { keys: 30 }")
+        .faults(&steps);
     Pair::new(store.clone(), store.bugs("backup-revives"), "audit: VIOLATED")
+        .noting("not checked: the lists of members")
 }
 
 fn store_with_backups() -> Twin {
@@ -210,4 +214,32 @@ fn a_load_or_an_invariant_that_is_wrong_on_the_new_cluster_is_a_mistake_in_the_s
     let store = twin(SETS).store("invariants: { sound: { get: /ready, equals: fine } }");
     store.run().done.exits(64).prints("the invariant `sound` does not hold on the new cluster");
     twin(SETS).store("load: sh -c 'no-such-program'").run().done.exits(64).prints("no-such-program");
+}
+
+#[test]
+fn a_load_that_fails_without_a_fault_does_not_hold() {
+    let once = "/usr/bin/python3 -B -S {folder}/load.py {address} exit; mkdir {shared}/ran || test -e {shared}/failed || \
+                { echo no luck; touch {shared}/failed; exit 1; }";
+    let store = twin(SETS)
+        .store(&format!(
+            "load: sh -c '{once}'\nconditions: {{ failed: {{ run: 'test -e {{shared}}/failed' }} }}"
+        ))
+        .steps(&["wait: 'holds(n1, failed)'", &writes(10)]);
+    store.run().done.exits(64).prints("without any fault: for n1, it exits with code 1: `no luck`");
+}
+
+#[test]
+fn a_violation_that_the_load_states_after_a_restore_is_no_pass() {
+    let load = "test -e {shared}/torn && echo torn && exit 3; exec /usr/bin/python3 -B -S {folder}/load.py {address} none";
+    let steps = [
+        &writes(5),
+        "backup: n1",
+        "{ fault: { restore-backup: {} }, label: lost }",
+        "heal: lost",
+        "tear: n1",
+    ];
+    let store = store_with_backups()
+        .action("tear: { run: 'touch {shared}/torn' }")
+        .store(&format!("load: {{ run: \"sh -c '{load}'\", violation: 3 }}"));
+    store.steps(&steps).run().done.exits(2).prints("after a restore, the load has found a violation");
 }

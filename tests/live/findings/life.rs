@@ -37,6 +37,7 @@ fn the_passes_of_several_commands_add_up_on_one_store() {
         project.typed(&command).exits(0).prints("not reproduced: mine").prints("0 of 1 run on the changed");
     first.prints("It takes 37 passing runs").prints(&format!("`raftcheck {command} --runs 36`"));
     project.typed(&format!("{command} --runs 2")).exits(0).prints("0 of 3 runs").prints("--runs 34`");
+    project.typed("summary runs").prints("raftcheck: INCONCLUSIVE");
     project.write("node.py", &(project.read("node.py") + "# This is the next release.\n"));
     project.typed(&command).exits(0).prints("0 of 1 run on the changed");
 }
@@ -50,6 +51,7 @@ fn a_fresh_checkout_trusts_a_fix_only_on_the_build_that_has_shown_it() {
 
     project.release(CORRECT);
     project.typed("run s.yaml --out fresh").exits(0).prints("fixed earlier, and passed again: mine");
+    project.typed("summary fresh").prints("raftcheck: PASS");
     let environment = crate::support::json(&project.file("fresh/mine/latest/env.json"));
     let build = environment["fingerprint"].as_str().unwrap();
     project.write(KEPT, &format!("# state: fixed\n# fixed-in: {build}\n{kept}"));

@@ -18,7 +18,7 @@ use super::stalls::{self, SymbolLevel};
 use super::{Exercised, Item, Omission, clients, faults};
 use crate::audit::AuditCoverage;
 use crate::judged::{Check, Judged};
-use crate::{NODES_STAY_UP, RECOVERS};
+use crate::{INVARIANTS, LOAD, NODES_STAY_UP, RECOVERS};
 
 /// A function that succeeded less often than this in the failing run may have no success in another run by chance.
 const SUCCESSES_MIN: u64 = 3;
@@ -142,7 +142,9 @@ impl Required {
     /// For the claim that the clients of this run saw no harm.
     pub fn no_harm_to_clients(judged: &Judged) -> Self {
         let names = judged.checks.iter().map(|check| check.name.clone());
-        let decided = names.filter(|name| is_of_history(name) || name == RECOVERS).collect();
+        let decided = names
+            .filter(|name| is_of_history(name) || [RECOVERS, LOAD, INVARIANTS].contains(&&**name))
+            .collect();
         Self { decided, observation: true, ..Self::default() }
     }
 

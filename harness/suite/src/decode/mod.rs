@@ -108,6 +108,13 @@ pub(super) fn file(
     Some((question?, suites))
 }
 
+/// Reports the keys that nothing has read. `matrix` and `question` were read before, by their own files.
+fn finish_keys(mut fields: Fields<'_>, out: &mut Diagnostics) {
+    fields.take("matrix");
+    fields.take("question");
+    fields.finish(out);
+}
+
 /// A key that is `true` or, by default, `false`.
 fn flag(fields: &mut Fields<'_>, key: &'static str, out: &mut Diagnostics) -> Option<bool> {
     let Some(entry) = fields.take(key) else { return Some(false) };
@@ -160,10 +167,7 @@ fn suite(
     }
     let [stretch, needs_answered_retry] =
         ["stretch", "needs-answered-retry"].map(|key| flag(&mut fields, key, out));
-    // Read before, and by their own files.
-    fields.take("matrix");
-    fields.take("question");
-    fields.finish(out);
+    finish_keys(fields, out);
 
     let draft = Draft {
         clients: workload.clients,
