@@ -2,7 +2,6 @@
 //!
 //! `docs/architecture.md` says where things are and what is deliberately absent.
 
-pub mod catalogue;
 pub mod cli;
 pub mod interrupt;
 

@@ -1,7 +1,7 @@
 //! The general suites, which the program carries so that they can be run anywhere by their names.
 //!
 //! Invariant: each is a file that lies directly in `suites/`, and its name is that of the file. The questions have a catalogue of
-//! their own ([`crate::catalogue`]).
+//! their own ([`catalogue`]).
 
 /// A suite that the program carries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

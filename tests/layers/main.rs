@@ -12,7 +12,7 @@ const CRATES: [&str; 9] =
     ["units", "vocabulary", "checker", "workloads", "stores", "cluster", "nemesis", "raftkv", "designs"];
 
 /// The crates of `harness/`. Each uses only those before it.
-const HARNESS: [&str; 19] = [
+const HARNESS: [&str; 20] = [
     "util",
     "events",
     "script",
@@ -32,6 +32,7 @@ const HARNESS: [&str; 19] = [
     "shrink",
     "hunt",
     "answers",
+    "catalogue",
 ];
 /// The most lines of Rust in one of them, tests included.
 const HARNESS_LINES_MAX: usize = 14_000;
@@ -264,6 +265,7 @@ fn all_output_goes_through_the_functions_that_escape_it() {
         // These write data for a program, and not for a person.
         "harness/recording/src/output.rs",
         "harness/answers/build.rs",
+        "harness/catalogue/build.rs",
         "src/cli/bench/",
         "src/cli/doctor/mod.rs",
         "src/cli/generate.rs",

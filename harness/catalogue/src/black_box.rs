@@ -13,7 +13,7 @@ use util::exit::Failure;
 use super::matching::{Cues, RoleFault, fault_of_role};
 use super::{Heading, Wording, data};
 
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 struct IndexFile {
     families: Vec<Vec<String>>,
@@ -91,7 +91,7 @@ pub struct BlackBoxIndex {
 
 impl BlackBoxIndex {
     pub fn read() -> Result<Self, Failure> {
-        let file: IndexFile = data::items("index-black-box.yaml", None)?;
+        let file: IndexFile = data::BLACK_BOX.read()?;
         let rows = answers::rows()?;
         let mut links = BTreeMap::new();
         for row in &rows {
@@ -105,7 +105,7 @@ impl BlackBoxIndex {
         for (relation, section) in sections {
             links.extend(section.into_iter().map(|(id, targets)| (id, Link { relation, targets })));
         }
-        let cues = data::items("index-cues.yaml", None)?;
+        let cues = data::CUES.read()?;
         Ok(Self {
             rows,
             links,

@@ -10,7 +10,7 @@ use util::exit::Failure;
 
 use super::data;
 
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Menus {
     /// The title of each wish, by its name.
@@ -37,6 +37,6 @@ pub struct Wish {
 
 impl Menus {
     pub fn read() -> Result<Self, Failure> {
-        data::items("index-browse.yaml", None)
+        data::BROWSE.read()
     }
 }

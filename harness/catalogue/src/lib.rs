@@ -18,7 +18,7 @@ mod tests;
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use data::{NotYetFile, NumberFile, TextFile};
+use data::{ENTRIES, EntryFile, EntryKind, NotYetFile, NumberFile, TextFile};
 pub use matching::{
     Affected, Heading, QueryResult, RoleFault, Share, StoreCatalogue, Understood, Wording, find, is_chinese,
     share_of,
@@ -26,11 +26,6 @@ pub use matching::{
 use suite::{Bilingual, Language, SuiteFile, localized};
 use symptom::{Cause, SymptomFile};
 use util::exit::Failure;
-
-/// The files of the catalogue, by their paths from `suites/questions`.
-static FILES: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/questions.rs"));
-
-const NUMBERS: &str = "index-numbers.yaml";
 
 /// The group of the answers in words.
 pub const TEXTS: char = 'T';
@@ -95,7 +90,7 @@ pub enum EntryAnswer {
 
 /// A suite that answers a question.
 pub struct Runs {
-    /// The path from `suites/questions` on.
+    /// The name of its file.
     pub file: &'static str,
     pub text: &'static str,
     /// The question in it is that of the entry.
@@ -122,33 +117,28 @@ impl Catalogue {
     /// The part of the catalogue with these entries, and with those of these numbers. Reading all suites takes much longer.
     pub fn part(names: &[&str]) -> Result<Catalogue, Failure> {
         let (ids, numbers): (Vec<&str>, Vec<&str>) = names.iter().partition(|name| !name.starts_with('S'));
-        let found: Vec<NumberFile> = data::items(NUMBERS, Some(&numbers))?;
+        let found: Vec<NumberFile> = data::NUMBERS.items(Some(&numbers))?;
         let led_to = found.iter().flat_map(|number| &number.leads_to).map(String::as_str);
-        let asking = FILES.iter().filter(|(_, text)| numbers.iter().any(|number| text.contains(number)));
-        let asking = asking.map(|(file, _)| id_of(file));
-        Self::load(Some(
-            &ids.into_iter().chain(led_to).chain(asking.map(|id| -> &str { id })).collect::<Vec<_>>(),
-        ))
+        let asking = ENTRIES.iter().filter(|file| numbers.iter().any(|number| file.text.contains(number)));
+        Self::load(Some(&ids.into_iter().chain(led_to).chain(asking.map(|file| file.id)).collect::<Vec<_>>()))
     }
 
     fn load(only: Option<&[&str]>) -> Result<Self, Failure> {
         let is_wanted = |id: &str| only.is_none_or(|ids| ids.contains(&id));
         let mut entries = BTreeMap::new();
-        for &(file, text) in
-            FILES.iter().filter(|(file, _)| !file.starts_with("index-") && is_wanted(id_of(file)))
-        {
-            let entry = match () {
-                () if file.starts_with("texts/") => words(file, text)?,
-                () if file.starts_with(symptom::FOLDER) => symptom(file, text)?,
-                () => runs(file, text)?,
+        for file in ENTRIES.iter().filter(|file| is_wanted(file.id)) {
+            let entry = match file.kind {
+                EntryKind::Suite => runs(file)?,
+                EntryKind::Text => words(file)?,
+                EntryKind::Symptom => symptom(file)?,
             };
             put(&mut entries, entry)?;
         }
         let asked = entries.values().flat_map(|entry| &entry.asked).map(String::as_str);
         let mentioned: Option<Vec<&str>> = only.map(|ids| asked.chain(ids.iter().copied()).collect());
-        let numbers: Vec<NumberFile> = data::items(NUMBERS, mentioned.as_deref())?;
-        let not_yet: Vec<NotYetFile> = data::items("index-not-yet.yaml", None)?;
-        let cells = data::items("index-cells.yaml", only)?;
+        let numbers: Vec<NumberFile> = data::NUMBERS.items(mentioned.as_deref())?;
+        let not_yet: Vec<NotYetFile> = data::NOT_YET.read()?;
+        let cells = data::CELLS.items(only)?;
         let brief_answers =
             not_yet.iter().map(|planned| (planned.id.clone(), planned.answer.clone())).collect();
         for planned in not_yet {
@@ -281,18 +271,13 @@ fn put(entries: &mut BTreeMap<String, CatalogueEntry>, entry: CatalogueEntry) ->
     }
 }
 
-/// The name of a file without its folder and ending.
-fn id_of(file: &str) -> &str {
-    file.rsplit('/').next().and_then(|name| name.strip_suffix(".yaml")).unwrap_or(file)
-}
-
-fn runs(file: &'static str, text: &'static str) -> Result<CatalogueEntry, Failure> {
+fn runs(&EntryFile { id, name: file, text, .. }: &EntryFile) -> Result<CatalogueEntry, Failure> {
     let mut suite =
         suite::read_file(file, text.as_bytes(), &[], &suite::vocabulary()).map_err(Failure::harness)?;
     let Some(question) = suite.question.clone() else {
         return Err(Failure::harness(format!("{file} is a suite of the catalogue and has no `question`")));
     };
-    if suite.suites[0].name != id_of(file) {
+    if suite.suites[0].name != id {
         return Err(Failure::harness(format!(
             "{file} holds a suite that is called {}",
             suite.suites[0].name
@@ -300,7 +285,7 @@ fn runs(file: &'static str, text: &'static str) -> Result<CatalogueEntry, Failur
     }
     suite.suites.sort_by_key(|suite| suite.control().is_some());
     Ok(CatalogueEntry {
-        id: id_of(file).to_owned(),
+        id: id.to_owned(),
         group: Some(question.group),
         question: question.question.clone(),
         asked: question.asked,
@@ -308,9 +293,9 @@ fn runs(file: &'static str, text: &'static str) -> Result<CatalogueEntry, Failur
     })
 }
 
-fn symptom(file: &str, text: &str) -> Result<CatalogueEntry, Failure> {
+fn symptom(&EntryFile { id, name: file, text, .. }: &EntryFile) -> Result<CatalogueEntry, Failure> {
     let read: SymptomFile = data::read(file, text)?;
-    if read.id != id_of(file) || read.group != SYMPTOMS {
+    if read.id != id || read.group != SYMPTOMS {
         return Err(Failure::harness(format!("{file} needs its own name as `id`, and `group: {SYMPTOMS}`")));
     }
     Ok(CatalogueEntry {
@@ -322,9 +307,9 @@ fn symptom(file: &str, text: &str) -> Result<CatalogueEntry, Failure> {
     })
 }
 
-fn words(file: &str, text: &str) -> Result<CatalogueEntry, Failure> {
+fn words(&EntryFile { id, name: file, text, .. }: &EntryFile) -> Result<CatalogueEntry, Failure> {
     let read: TextFile = data::read(file, text)?;
-    if read.id != id_of(file) {
+    if read.id != id {
         return Err(Failure::harness(format!("{file} holds a text that is called {}", read.id)));
     }
     Ok(CatalogueEntry {

@@ -5,10 +5,7 @@
 use serde::Deserialize;
 use suite::Bilingual;
 
-/// The folder of the symptoms, below `suites/questions`.
-pub(super) const FOLDER: &str = "symptoms/";
-
-/// A file of that folder.
+/// A file of `symptoms/`.
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SymptomFile {

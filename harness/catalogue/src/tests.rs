@@ -78,7 +78,7 @@ fn a_part_has_what_the_whole_has() {
 #[test]
 fn every_question_has_wordings_in_both_languages() {
     const EACH_MIN: usize = 12;
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("suites/questions/wordings");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("data/wordings");
     for (letter, ..) in GROUPS {
         let file = folder.join(format!("group-{}.txt", letter.to_ascii_lowercase()));
         let text = fs::read_to_string(&file).unwrap();
@@ -110,7 +110,7 @@ fn every_question_is_in_a_menu() {
 fn every_cause_of_a_symptom_names_a_question_and_a_test_that_exist() {
     let index = black_box::BlackBoxIndex::read().unwrap();
     let rules = rules::RuleFile::built_in();
-    let suites = Path::new(env!("CARGO_MANIFEST_DIR")).join("suites");
+    let suites = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../suites");
     let symptoms = catalogue().group(SYMPTOMS);
     assert!(symptoms.len() >= 20);
     for CatalogueEntry { id, answer, .. } in symptoms {
@@ -164,7 +164,7 @@ fn a_number_that_does_not_exist_is_no_word_to_search_for() {
 /// A question's file holds all that the question needs. A special case for it in Rust would make its answer worthless.
 #[test]
 fn no_source_names_a_question() {
-    let root = Path::new(env!("CARGO_MANIFEST_DIR"));
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let mut sources = Vec::new();
     for folder in [
         "src",

@@ -8,8 +8,8 @@ use suite::{Language, localized};
 use util::exit::Failure;
 
 use super::{Args, pick};
-use crate::catalogue::Heading;
-use crate::catalogue::browse::{Menus, Trouble};
+use catalogue::Heading;
+use catalogue::browse::{Menus, Trouble};
 
 /// A line of a menu.
 struct Item<'m> {

@@ -13,10 +13,10 @@ use suite::Suite;
 use util::exit::{Exit, Failure};
 use util::shell;
 
-use crate::catalogue::results::{CellResult, Sample};
-use crate::catalogue::{CatalogueEntry, Runs};
 use crate::interrupt;
 use crate::interrupt::runner;
+use catalogue::results::{CellResult, Sample};
+use catalogue::{CatalogueEntry, Runs};
 
 /// The outcome of the runs of an entry.
 pub(in crate::cli) struct EntryOutcome {

@@ -8,8 +8,8 @@ use util::exit::{Exit, Failure};
 
 use super::scope::Scope;
 use super::{Args, browse, json, pick, show};
-use crate::catalogue::{Catalogue, GROUPS, Heading, QueryResult, TEXTS, Understood};
 use crate::cli::failure;
+use catalogue::{Catalogue, GROUPS, Heading, QueryResult, TEXTS, Understood};
 
 /// The questions to answer.
 #[derive(Default)]

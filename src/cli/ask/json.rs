@@ -7,8 +7,8 @@ use serde_json::{Value, json};
 use suite::Language;
 
 use super::{Args, symptom};
-use crate::catalogue::results::Results;
-use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Heading, group_title};
+use catalogue::results::Results;
+use catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Heading, group_title};
 
 pub(super) fn print(document: &Value) {
     util::stdout::print(&format!("{document:#}\n"));

@@ -31,10 +31,10 @@ use util::exit::{Exit, Failure};
 use util::shell;
 
 use super::failure;
-use crate::catalogue::results::{EntryResult, Results, digest, host};
-use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, Runs};
 use crate::interrupt;
 use crate::interrupt::runner;
+use catalogue::results::{EntryResult, Results, digest, host};
+use catalogue::{Catalogue, CatalogueEntry, EntryAnswer, Runs};
 
 /// The arguments of `raftcheck ask`.
 #[derive(Clone, Debug, clap::Args)]
@@ -254,7 +254,7 @@ fn check_arguments(args: &Args, entries: &[&CatalogueEntry]) -> Result<(), Failu
 
 /// The language of a question. A name, a number or a single term has none.
 fn language_of(query: &str) -> Option<Language> {
-    if query.contains(crate::catalogue::is_chinese) {
+    if query.contains(catalogue::is_chinese) {
         Some(Language::Zh)
     } else {
         (query.split_whitespace().count() > 2).then_some(Language::En)

@@ -13,7 +13,7 @@ use util::stdout;
 
 use super::Args;
 use super::show::{first_paragraph, prose};
-use crate::catalogue::{Catalogue, Heading};
+use catalogue::{Catalogue, Heading};
 
 /// The questions under a title, with numbers.
 pub(super) fn list(title: &str, questions: &[&Heading], args: &Args, language: Language) -> String {

@@ -5,8 +5,8 @@
 use suite::scenario::TargetRole;
 use suite::{Language, localized};
 
-use crate::catalogue::black_box::Mismatch;
-use crate::catalogue::{Heading, QueryResult, StoreCatalogue, find};
+use catalogue::black_box::Mismatch;
+use catalogue::{Heading, QueryResult, StoreCatalogue, find};
 
 #[derive(Clone, Copy)]
 pub(super) enum Scope<'a> {

@@ -10,10 +10,8 @@ use report::{Style, terminal};
 use suite::{Bilingual, Language, localized};
 
 use super::sources;
-use crate::catalogue::results::Results;
-use crate::catalogue::{
-    Catalogue, CatalogueEntry, GROUPS, Heading, Runs, Share, group_title, is_chinese, share_of,
-};
+use catalogue::results::Results;
+use catalogue::{Catalogue, CatalogueEntry, GROUPS, Heading, Runs, Share, group_title, is_chinese, share_of};
 
 fn style() -> Style {
     Style::of(&io::stdout())

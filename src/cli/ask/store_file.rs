@@ -8,8 +8,8 @@ use checker::history::visible;
 use util::exit::Failure;
 
 use super::Args;
-use crate::catalogue::{Heading, is_chinese};
 use crate::cli::stores::{self, is_yaml};
+use catalogue::{Heading, is_chinese};
 
 /// The arguments with the store file moved from the question to `--store`.
 pub(super) fn take_from_query(args: &Args) -> Result<Args, Failure> {

@@ -9,7 +9,7 @@ use suite::{Bilingual, Language, localized};
 
 use super::Args;
 use super::show::prose;
-use crate::catalogue::symptom::{Cause, CauseTest};
+use catalogue::symptom::{Cause, CauseTest};
 
 /// Stands for the user's store file if no store was named.
 pub(in crate::cli) const PLACEHOLDER: &str = "my-kv.yaml";

@@ -15,8 +15,8 @@ use util::exit::{Exit, Failure};
 use util::files::named;
 use util::shell;
 
-use crate::catalogue::Catalogue;
-use crate::catalogue::results::{Results, digest};
+use catalogue::Catalogue;
+use catalogue::results::{Results, digest};
 
 /// The file with the results, in the book's directory.
 const RESULTS: &str = "results.json";
@@ -120,7 +120,7 @@ fn pages(catalogue: &Catalogue, results: &Results) -> BTreeMap<String, String> {
     for language in page::LANGUAGES {
         let folder = page::folder(language);
         pages.insert(format!("{folder}/numbers.md"), page::numbers(catalogue, language));
-        for (letter, ..) in crate::catalogue::GROUPS {
+        for (letter, ..) in catalogue::GROUPS {
             if let Some(text) = page::group(catalogue, results, letter, language) {
                 pages.insert(format!("{folder}/{}", page::file(letter)), text);
             }

@@ -6,13 +6,13 @@ use std::fmt::Write as _;
 
 use suite::{Expect, Language, Suite, localized};
 
-use crate::catalogue::results::{CellResult, EntryResult, Results, digest};
-use crate::catalogue::symptom::Cause;
-use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Runs, group_title};
 use crate::cli::ask::figures::Figures;
 use crate::cli::ask::sentence::{Mark, outcome, sentence};
 use crate::cli::ask::sources;
 use crate::cli::ask::symptom::PLACEHOLDER;
+use catalogue::results::{CellResult, EntryResult, Results, digest};
+use catalogue::symptom::Cause;
+use catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Runs, group_title};
 
 pub(super) const LANGUAGES: [Language; 2] = [Language::Zh, Language::En];
 

@@ -13,9 +13,9 @@ use suite::{Replaced, Suite, Vocabulary};
 use util::exit::{Exit, Failure};
 use util::shell;
 
-use crate::catalogue::Catalogue;
 use crate::cli::builtin_suites::{self, BuiltinSuite};
 use crate::cli::{failure, stores};
+use catalogue::Catalogue;
 
 /// Where a suite comes from.
 #[derive(Clone, Debug, PartialEq, Eq)]

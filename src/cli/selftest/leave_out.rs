@@ -11,9 +11,9 @@ use script::model::Verb;
 use suite::{Expect, Suite};
 use util::exit::Exit;
 
-use crate::catalogue::{CatalogueEntry, Runs};
 use crate::cli::ask::cells::CellRunner;
 use crate::interrupt::runner;
+use catalogue::{CatalogueEntry, Runs};
 
 /// The steps to leave out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]

@@ -15,10 +15,10 @@ use util::exit::{Exit, Failure};
 
 use super::ask::cells::{CellRunner, EntryOutcome};
 use super::ask::choose::of_group;
-use crate::catalogue::results::CellResult;
-use crate::catalogue::{Catalogue, CatalogueEntry, Heading};
 use crate::interrupt;
 use crate::interrupt::runner;
+use catalogue::results::CellResult;
+use catalogue::{Catalogue, CatalogueEntry, Heading};
 
 /// The arguments of `raftcheck selftest`.
 #[derive(Clone, Debug, clap::Args)]

@@ -9,7 +9,7 @@ use super::terms::{hash, stem, words};
 
 /// Each concept with its phrases, which have commas between them.
 pub(super) fn listed() -> impl Iterator<Item = (&'static str, &'static str)> {
-    let lines = include_str!("../../../suites/questions/concepts.txt").lines();
+    let lines = include_str!("../../data/concepts.txt").lines();
     lines.filter(|line| !line.starts_with('#')).filter_map(|line| line.split_once(':'))
 }
 

@@ -26,32 +26,32 @@ const CHARACTERS_PER_WORD: usize = 2;
 
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(in crate::catalogue) struct Cues {
+pub(crate) struct Cues {
     /// For each meaning, its phrases.
-    pub(in crate::catalogue) words: BTreeMap<String, Phrases>,
+    pub(crate) words: BTreeMap<String, Phrases>,
     mood: MoodPhrases,
     /// The meanings that describe a situation, and not its outcome.
-    pub(in crate::catalogue) situations: Vec<String>,
+    pub(crate) situations: Vec<String>,
     /// The meanings that say what happens to a node.
-    pub(in crate::catalogue) faults: Vec<String>,
+    pub(crate) faults: Vec<String>,
     /// The meanings in `faults` that may also be the effect of a fault, as in "does it hang".
-    pub(in crate::catalogue) effects: Vec<String>,
+    pub(crate) effects: Vec<String>,
     /// The meanings that say what clients see, such as a stale read.
-    pub(in crate::catalogue) symptoms: Vec<String>,
+    pub(crate) symptoms: Vec<String>,
     /// The meanings that name a guarantee. They count as symptoms.
-    pub(in crate::catalogue) properties: Vec<String>,
+    pub(crate) properties: Vec<String>,
     /// The phrases for faults that may also describe a call. They outweigh no symptom.
     ambiguous: Phrases,
-    pub(in crate::catalogue) negation: Negation,
+    pub(crate) negation: Negation,
     /// Each is a list of meanings, as in a cue, that together describe a situation without a scenario.
-    pub(in crate::catalogue) unanswered: Vec<Vec<String>>,
+    pub(crate) unanswered: Vec<Vec<String>>,
     /// For each question that assumes something, the meaning that a text must have to get its answer.
-    pub(in crate::catalogue) premises: BTreeMap<String, String>,
+    pub(crate) premises: BTreeMap<String, String>,
     /// Each is a scenario, followed by the meanings that must all occur. `no MEANING` must not occur.
-    pub(in crate::catalogue) cues: Vec<Vec<String>>,
+    pub(crate) cues: Vec<Vec<String>>,
     /// The cues for broad questions. Each is the id of a question, followed by the meanings that must all
     /// occur. A meaning written as `no MEANING` must not occur.
-    pub(in crate::catalogue) broad: Vec<Vec<String>>,
+    pub(crate) broad: Vec<Vec<String>>,
 }
 
 /// A phrase of a text, and what it means.
@@ -144,7 +144,7 @@ impl Cues {
     }
 
     /// Whether a text has a phrase with this meaning.
-    pub(in crate::catalogue) fn names(&self, text: &str, meaning: &str) -> bool {
+    pub(crate) fn names(&self, text: &str, meaning: &str) -> bool {
         self.words.get(meaning).is_some_and(|phrases| phrases.occur_in(text))
     }
 
@@ -196,7 +196,7 @@ impl Cues {
 
     /// The broad question that a text asks. A text that says more than that, such as a fault or a role, asks none.
     /// Nor does a report such as "my write is gone", which asks for causes.
-    pub(in crate::catalogue) fn broad_question(&self, text: &str) -> Option<&str> {
+    pub(crate) fn broad_question(&self, text: &str) -> Option<&str> {
         let words = words(text);
         let mentions = self.mentions(&words);
         let meanings: Vec<&str> = mentions.iter().map(|mention| mention.meaning).collect();

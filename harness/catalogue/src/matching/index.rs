@@ -7,7 +7,7 @@ use suite::{Language, localized};
 
 use super::share::Share;
 use super::terms::{fingerprint, rarity, terms, word};
-use crate::catalogue::SYMPTOMS;
+use crate::SYMPTOMS;
 
 include!(concat!(env!("OUT_DIR"), "/index.rs"));
 

@@ -93,7 +93,7 @@ impl Matcher for WholeCatalogue {
 pub fn find(query: &str) -> QueryResult {
     // The file is part of the program, and a test reads it.
     static CATALOGUE: LazyLock<WholeCatalogue> =
-        LazyLock::new(|| WholeCatalogue(super::data::items("index-cues.yaml", None).unwrap_or_default()));
+        LazyLock::new(|| WholeCatalogue(crate::data::CUES.read().unwrap_or_default()));
     find_by(query, &*CATALOGUE)
 }
 

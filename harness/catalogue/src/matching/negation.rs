@@ -16,11 +16,11 @@ use super::wording::Clauses;
 /// The section `negation` of `index-cues.yaml`, which explains each key.
 #[derive(Debug, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(in crate::catalogue) struct Negation {
-    pub(in crate::catalogue) deniable: Vec<String>,
+pub(crate) struct Negation {
+    pub(crate) deniable: Vec<String>,
     denials: Phrases,
     between: Phrases,
-    pub(in crate::catalogue) subjects: Vec<String>,
+    pub(crate) subjects: Vec<String>,
     joints: Phrases,
     weak: Phrases,
     contrasts: Phrases,

@@ -11,7 +11,7 @@ use super::terms::{stem, words};
 /// A list of phrases, written with commas between them. A phrase that begins with `!` is an exception: no match within it counts.
 #[derive(Debug, Default, Deserialize)]
 #[serde(from = "String")]
-pub(in crate::catalogue) struct Phrases {
+pub(crate) struct Phrases {
     wanted: Vec<Vec<String>>,
     exceptions: Vec<Vec<String>>,
 }

@@ -11,7 +11,7 @@ use util::exit::Failure;
 use super::index::{self, Heading, Ranking};
 use super::wording::Wording;
 use super::{GOOD_FIT_MIN, LEAD_MIN, Matcher, QueryResult, find_by};
-use crate::catalogue::black_box::{BlackBoxIndex, Mismatch, Relation};
+use crate::black_box::{BlackBoxIndex, Mismatch, Relation};
 
 /// Someone who names a store more likely means a fault than a rule of Raft. So other entries get this factor.
 const NOT_MEASURABLE: f32 = 0.85;

@@ -26,7 +26,7 @@ pub enum RoleFault {
 }
 
 /// `None` if the text does not name the role, or if its fault hits another node.
-pub(in crate::catalogue) fn fault_of_role(text: &str, role: &str, cues: &Cues) -> Option<RoleFault> {
+pub(crate) fn fault_of_role(text: &str, role: &str, cues: &Cues) -> Option<RoleFault> {
     let text = &Affirmed::read(text, cues).text;
     let clauses = Clauses::new(text);
     let stems = Vec::from_iter(clauses.words.iter().map(|word| stem(word)));
@@ -94,7 +94,7 @@ pub(in crate::catalogue) fn fault_of_role(text: &str, role: &str, cues: &Cues) -
 mod tests {
     use super::RoleFault::{Any, Cell, Other};
     use super::*;
-    use crate::catalogue::black_box::BlackBoxIndex;
+    use crate::black_box::BlackBoxIndex;
 
     #[test]
     fn a_role_is_the_target_only_if_the_fault_hits_it() {

@@ -1,7 +1,7 @@
 //! How well words find their entries. `measured/` has questions that are not in the index.
 
 use super::*;
-use crate::catalogue::Catalogue;
+use crate::Catalogue;
 
 /// The names of the entries whose answers a query gets.
 fn answered(query: &str) -> Vec<&'static str> {
@@ -224,7 +224,7 @@ fn the_lexicon_lists_each_concept_once_and_no_phrase_twice_in_it() {
 
 #[test]
 fn a_negation_reaches_only_the_faults_that_follow_it_in_its_clause() {
-    let cues: Cues = crate::catalogue::data::items("index-cues.yaml", None).unwrap();
+    let cues: Cues = crate::data::CUES.read().unwrap();
     for (text, left) in [
         ("elections although no node has crashed", "elections although no node has"),
         ("no crashes or partitions, but a slow disk", "but a slow disk"),

@@ -30,7 +30,7 @@ pub struct Wording<'c> {
     /// The fault that the question names, if its symptom would lead to another question.
     pub(super) named_fault: Option<NamedFault<'c>>,
     /// The meanings of the faults that the question denies.
-    pub(in crate::catalogue) denied: Vec<&'c str>,
+    pub(crate) denied: Vec<&'c str>,
     /// The role of the node that the fault hits.
     pub role: Option<TargetRole>,
     pub affected: Option<Affected>,
@@ -49,7 +49,7 @@ pub(super) struct Clauses {
 }
 
 impl<'c> Wording<'c> {
-    pub(in crate::catalogue) fn read(text: &str, cues: &'c Cues) -> Self {
+    pub(crate) fn read(text: &str, cues: &'c Cues) -> Self {
         let Affirmed { text, denied } = Affirmed::read(text, cues);
         let text = text.as_str();
         let clauses = Clauses::new(text);

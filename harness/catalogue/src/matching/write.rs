@@ -106,8 +106,7 @@ fn add_wordings(entries: &mut [Entry], wordings: &str) -> io::Result<()> {
     for line in wordings.lines().map(str::trim).filter(|line| !line.is_empty()) {
         let id = line.strip_prefix("# ");
         current = id.map_or(current, |id| entries.iter().position(|entry| entry.id == id));
-        let wrong =
-            || io::Error::other(format!("suites/questions/wordings: `{line}` belongs to no question"));
+        let wrong = || io::Error::other(format!("data/wordings: `{line}` belongs to no question"));
         entries[current.ok_or_else(wrong)?].wordings.extend(id.is_none().then(|| line.to_owned()));
     }
     Ok(())

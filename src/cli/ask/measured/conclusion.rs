@@ -11,8 +11,8 @@ use suite::{Language, localized};
 use util::shell;
 
 use super::Answered;
-use crate::catalogue::black_box::{BroadQuestion, Concern};
 use crate::cli::ask::Args;
+use catalogue::black_box::{BroadQuestion, Concern};
 
 /// A row of a broad question: the words for its situation, and the answers of its runs.
 struct Evidence<'a> {

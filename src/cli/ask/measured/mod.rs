@@ -17,11 +17,11 @@ use util::exit::{Exit, Failure};
 
 use super::scope::Scope;
 use super::{Args, choose, pick};
-use crate::catalogue::black_box::{BlackBoxIndex, Relation};
-use crate::catalogue::results::Results;
-use crate::catalogue::{Catalogue, CatalogueEntry, Heading, StoreCatalogue};
 use crate::cli::{failure, stores};
 use crate::interrupt::{self, runner};
+use catalogue::black_box::{BlackBoxIndex, Relation};
+use catalogue::results::Results;
+use catalogue::{Catalogue, CatalogueEntry, Heading, StoreCatalogue};
 
 /// A cluster mostly waits for its timers, but several that start at once would slow each other down.
 const JOBS_MAX: usize = 3;

@@ -8,10 +8,10 @@ use checker::history::visible;
 use suite::scenario::Hits;
 use util::exit::Failure;
 
-use crate::catalogue::black_box::{BlackBoxIndex, BroadQuestion, Relation};
-use crate::catalogue::{Affected, Catalogue, Heading, RoleFault};
 use crate::cli::ask::Args;
 use crate::cli::ask::choose::Chosen;
+use catalogue::black_box::{BlackBoxIndex, BroadQuestion, Relation};
+use catalogue::{Affected, Catalogue, Heading, RoleFault};
 
 /// A larger cluster is started only if `--nodes` asks for it.
 const ADOPTED_SIZE_MAX: u16 = 7;

@@ -13,12 +13,12 @@ use suite::{Language, localized};
 
 use super::Answered;
 use super::select::Reading;
-use crate::catalogue::black_box::Relation;
-use crate::catalogue::symptom::CauseTest;
-use crate::catalogue::{Catalogue, CatalogueEntry, EntryAnswer, Heading};
 use crate::cli::ask::sentence::sentence;
 use crate::cli::ask::show::{by_group, prose};
 use crate::cli::ask::{Args, symptom};
+use catalogue::black_box::Relation;
+use catalogue::symptom::CauseTest;
+use catalogue::{Catalogue, CatalogueEntry, EntryAnswer, Heading};
 
 const INDENT: &str = "      ";
 

@@ -3,7 +3,7 @@
 use answers::{NotTested, Numbers, Service};
 
 use super::*;
-use crate::catalogue::black_box::BlackBoxIndex;
+use catalogue::black_box::BlackBoxIndex;
 
 /// The English sentence, after `change` has edited answers in which nothing went wrong and writes stopped for 1.2 s.
 fn concluded(id: &str, change: impl Fn(&mut Vec<Answer>)) -> String {

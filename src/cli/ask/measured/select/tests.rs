@@ -1,7 +1,7 @@
 //! Questions in the words of operators, and the rows that they reach on a store.
 
 use super::*;
-use crate::catalogue::{QueryResult, StoreCatalogue, Understood, find};
+use catalogue::{QueryResult, StoreCatalogue, Understood, find};
 
 fn subject(nodes: Option<u16>) -> Subject {
     crate::cli::ask::subject(Some("etcd-gateway".as_ref()), &[], nodes).unwrap()
@@ -275,7 +275,7 @@ fn manual_measure_a_file_with_a_store() {
 /// With `--nocapture`, it prints the figures.
 #[test]
 fn the_words_of_builders_find_the_same_questions_with_and_without_a_store() {
-    for sum in measure(include_str!("../../../../catalogue/matching/measured/builders.tsv")) {
+    for sum in measure(include_str!("../../../../../harness/catalogue/src/matching/measured/builders.tsv")) {
         assert!(sum.wrong.is_empty(), "{sum:#?}");
         assert!(sum.right + sum.first_candidate >= 9 * sum.missed.len(), "{sum:#?}");
     }
