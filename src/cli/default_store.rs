@@ -8,8 +8,6 @@ use report::terminal::note;
 use util::exit::Failure;
 use util::shell;
 
-use super::stores;
-
 /// A larger YAML file is no store file, and is not read.
 const BYTES_MAX: u64 = 1 << 20;
 /// A message names at most this many files.
@@ -27,14 +25,14 @@ impl StoreFiles {
         let mut paths: Vec<PathBuf> = entries.map(|entry| entry.file_name().into()).collect();
         paths.sort();
         let mut files = Self { all: Vec::new(), marked: Vec::new() };
-        for path in paths.into_iter().filter(|path| stores::is_yaml(path)) {
+        for path in paths.into_iter().filter(|path| suite::is_yaml(path)) {
             if !path.metadata().is_ok_and(|file| file.is_file() && file.len() <= BYTES_MAX) {
                 continue;
             }
             let bytes = std::fs::read(&path).unwrap_or_default();
             if suite::is_default_store(&bytes) {
                 files.marked.push(path.clone());
-            } else if !stores::is_store_file(&bytes) {
+            } else if !suite::describes_store(&bytes) {
                 continue;
             }
             files.all.push(path);

@@ -67,9 +67,14 @@ pub(super) fn load(suites: &[&Selected], tally: &mut KeptTally) -> Result<Vec<Lo
             }
             None => Source::File(file.clone()),
         };
-        match sources::load(&[source], &[], None, Replaced::default()) {
+        match sources::check_ending(file)
+            .and_then(|()| sources::load(&[source], &[], None, Replaced::default()))
+        {
             Ok(loaded) => all.extend(loaded),
             Err(failure) if *is_exact => exit = Some(failure::print(failure)),
+            Err(_) if !suite::is_yaml(file) => {
+                tally.leave_out(&file.display().to_string(), "its name does not end in .yaml or .yml");
+            }
             Err(_) => tally.leave_out(&file.display().to_string(), "it has mistakes"),
         }
     }

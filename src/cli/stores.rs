@@ -67,12 +67,3 @@ fn warn_once(path: &Path, warnings: &Problems) {
 fn is_suite(bytes: &[u8]) -> bool {
     suite::has_system(bytes) && !suite::has_any_key(bytes, &["start"])
 }
-
-/// Whether a file that was given as a suite describes a store.
-pub(super) fn is_store_file(bytes: &[u8]) -> bool {
-    !suite::has_system(bytes) && suite::has_any_key(bytes, &["start", "client", "maelstrom"])
-}
-
-pub(super) fn is_yaml(path: &Path) -> bool {
-    path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml")
-}

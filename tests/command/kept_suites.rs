@@ -122,6 +122,30 @@ fn every_suite_that_is_left_out_has_its_reason() {
 }
 
 #[test]
+fn no_name_or_place_hides_a_kept_suite() {
+    let renamed = |folder: &str, name: &str| {
+        let place = project(&[folder]);
+        let folder = place.path().join(folder);
+        std::fs::rename(folder.join("lost.yaml"), folder.join(name)).unwrap();
+        place
+    };
+    for name in ["index-lost.yaml", "lost.YML"] {
+        assert_runs(&renamed("raftcheck-found/cache", name), "", name);
+    }
+    renamed("raftcheck-found/cache", "lost.txt")
+        .typed(GATE)
+        .exits(64)
+        .complains("lost.txt")
+        .complains("rename");
+    renamed("db/raftcheck-found/cache", "lost.txt").typed(GATE).exits(0).complains("does not end in .yaml");
+    assert_leaves_out(&project(&["raftcheck-found/cache/a/b/c/d/e"]), "", "only suites in");
+    let place = project(&[]);
+    place.write("raftcheck-found/lost.yaml", "system: [");
+    place.write("raftcheck-found/cache.yaml", STORE);
+    assert_leaves_out(&place, "", "only suites in");
+}
+
+#[test]
 fn a_damaged_suite_stops_the_gate_only_in_the_folder_of_its_exact_name() {
     for (folder, exit) in [("raftcheck-found/cache", 64), ("db/raftcheck-found/cache", 0)] {
         let place = project(&[folder]);

@@ -32,6 +32,7 @@ mod releases;
 mod saved_runs;
 mod screens;
 mod store_files;
+mod suite_folders;
 mod terminal;
 mod verdicts;
 

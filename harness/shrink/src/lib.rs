@@ -44,6 +44,7 @@ mod shrunk;
 mod simplify;
 pub mod stalls;
 pub mod suite_file;
+pub mod suite_folder;
 mod suspect;
 #[cfg(test)]
 mod tests;

@@ -164,7 +164,7 @@ fn below_here(folder: &Path) -> impl Iterator<Item = PathBuf> {
 fn has_store(folder: &Path, name: &str) -> bool {
     let files = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
     let read = |file: PathBuf| suite::read_store("", &fs::read(file).ok()?, folder).ok();
-    files.filter(|file| suite::is_suite(file)).filter_map(read).any(|store| store.name == name)
+    files.filter(|file| suite::is_yaml(file)).filter_map(read).any(|store| store.name == name)
 }
 
 fn move_to(store: &mut Description, folder: &Path) {

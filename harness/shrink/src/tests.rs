@@ -276,7 +276,7 @@ fn the_scenarios_of_the_catalogue_read_back_from_their_drafts() {
     let mut seen = 0;
     let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../suites/questions")).unwrap();
     let mut files =
-        Vec::from_iter(folder.map(|entry| entry.unwrap().path()).filter(|path| suite::is_suite(path)));
+        Vec::from_iter(folder.map(|entry| entry.unwrap().path()).filter(|path| suite::is_yaml(path)));
     files.sort();
     let stride = testkit::quick_or_full(16, 1);
     for file in files.into_iter().step_by(stride) {

@@ -63,14 +63,9 @@ pub use util::localized;
 pub use writes::WritesStep;
 use yaml::{characters, diagnostics, encoding, fields, scalars, tree};
 
-/// Whether a YAML file that was found in a folder of suites is one. What lies beside the suites of `suites/questions` is data
-/// of the catalogue: the answers in words, the symptoms, and its indices (`index-*`).
-pub fn is_suite(path: &Path) -> bool {
-    let of_catalogue = path.file_name().is_some_and(|name| name.to_string_lossy().starts_with("index-"))
-        || path.parent().is_some_and(|folder| {
-            ["questions/texts", "questions/symptoms"].iter().any(|data| folder.ends_with(data))
-        });
-    !of_catalogue && path.extension().is_some_and(|extension| extension == "yaml" || extension == "yml")
+/// Whether a file ends in `.yaml` or `.yml`, in any case.
+pub fn is_yaml(path: &Path) -> bool {
+    path.extension().is_some_and(|end| end.eq_ignore_ascii_case("yaml") || end.eq_ignore_ascii_case("yml"))
 }
 
 /// Reads a suite without a matrix, or the first cell of one. See [`read_file`].
@@ -199,9 +194,14 @@ pub fn has_system(bytes: &[u8]) -> bool {
     has_any_key(bytes, &["system"]) || scenario::is_scenario(bytes)
 }
 
+/// Whether a file describes a store, and is no suite.
+pub fn describes_store(bytes: &[u8]) -> bool {
+    !has_system(bytes) && has_any_key(bytes, &["start", "client", "maelstrom"])
+}
+
 /// Whether the name of a system is that of a file.
 fn is_store_file(name: &str) -> bool {
-    name.contains('/') || name.ends_with(".yaml") || name.ends_with(".yml")
+    name.contains('/') || is_yaml(name.as_ref())
 }
 
 /// The words of this vocabulary and the store of a description, under the name of its file.

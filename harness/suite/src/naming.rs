@@ -9,7 +9,7 @@ use stores::described::Description;
 
 use super::entries::Vocabulary;
 use super::model::SystemUse;
-use super::{is_suite, read_store, registries};
+use super::{is_yaml, read_store, registries};
 
 impl SystemUse {
     /// The word after `use:`, and a vocabulary that knows it. The word is a name, or the absolute path of a store file.
@@ -32,7 +32,7 @@ fn file_of(description: &Description) -> PathBuf {
     let folder = &description.folder;
     let files = fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
     files
-        .filter(|path| is_suite(path))
+        .filter(|path| is_yaml(path))
         .filter_map(|path| Some((read_store("", &fs::read(&path).ok()?, folder).ok()?, path)))
         .filter(|(store, _)| store.name == description.name)
         .max_by_key(|(store, _)| store == description)

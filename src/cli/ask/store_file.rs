@@ -5,10 +5,10 @@
 use std::path::{Path, PathBuf};
 
 use checker::history::visible;
+use suite::is_yaml;
 use util::exit::Failure;
 
 use super::Args;
-use crate::cli::stores::{self, is_yaml};
 use catalogue::{Heading, is_chinese};
 
 /// The arguments with the store file moved from the question to `--store`.
@@ -41,7 +41,7 @@ pub(super) fn take_from_query(args: &Args) -> Result<Args, Failure> {
 }
 
 fn is_store_file(path: &Path) -> bool {
-    is_yaml(path) && path.is_file() && std::fs::read(path).is_ok_and(|bytes| stores::is_store_file(&bytes))
+    is_yaml(path) && path.is_file() && std::fs::read(path).is_ok_and(|bytes| suite::describes_store(&bytes))
 }
 
 /// Whether the first word of a question stands for a store. The file of a question's suite does not, and

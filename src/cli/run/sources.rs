@@ -4,11 +4,12 @@
 //! anything is run.
 
 use std::collections::BTreeSet;
-use std::io::{self, ErrorKind};
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use report::terminal;
+use shrink::suite_folder::FolderListing;
 use suite::{Replaced, Suite, Vocabulary};
 use util::exit::{Exit, Failure};
 use util::shell;
@@ -59,8 +60,7 @@ pub(in crate::cli) fn of(paths: &[PathBuf]) -> Result<Vec<Source>, Failure> {
     for path in paths {
         if path.is_dir() {
             let mut found = Vec::new();
-            search(path, &mut found)
-                .map_err(|error| Failure::usage(format!("{}: {error}", path.display())))?;
+            search(path, &mut found)?;
             if found.is_empty() {
                 return Err(Failure::usage(format!(
                     "{} holds no suite: no file in it ends in .yaml",
@@ -82,7 +82,7 @@ pub(in crate::cli) fn of(paths: &[PathBuf]) -> Result<Vec<Source>, Failure> {
 /// Whether a word is a suite file, a folder or a built-in suite.
 pub(super) fn names_suites(word: &Path) -> bool {
     word.is_dir()
-        || suite::is_suite(word)
+        || suite::is_yaml(word)
         || builtin_suites::means_rules(word)
         || word.to_str().and_then(builtin_suites::find).is_some()
 }
@@ -91,19 +91,24 @@ fn is_absent(path: &Path) -> bool {
     path.symlink_metadata().is_err_and(|error| error.kind() == ErrorKind::NotFound)
 }
 
-fn search(directory: &Path, found: &mut Vec<PathBuf>) -> io::Result<()> {
-    for entry in std::fs::read_dir(directory)? {
-        let path = entry?.path();
-        if path.is_dir() {
-            // The saved files of a store may be YAML too.
-            if rundir::audit::AuditRecord::read(&path).is_err() {
-                search(&path, found)?;
-            }
-        } else if suite::is_suite(&path) {
-            found.push(path);
-        }
+fn search(directory: &Path, found: &mut Vec<PathBuf>) -> Result<(), Failure> {
+    let FolderListing { suites, folders } =
+        FolderListing::read(directory).map_err(|error| Failure::usage(error.to_string()))?;
+    suites.iter().try_for_each(|file| check_ending(file))?;
+    found.extend(suites);
+    folders.iter().try_for_each(|folder| search(folder, found))
+}
+
+/// Refuses a suite in a folder that does not end in `.yaml`. It may be a copy that is not meant to run, or a suite with a wrong name.
+pub(in crate::cli) fn check_ending(file: &Path) -> Result<(), Failure> {
+    if suite::is_yaml(file) {
+        return Ok(());
     }
-    Ok(())
+    Err(Failure::usage(format!(
+        "{} is a suite, but its name does not end in .yaml or .yml\n  \
+         to run it, rename it. To keep it from running, move it out of the folder",
+        file.display()
+    )))
 }
 
 impl Source {
@@ -238,7 +243,7 @@ fn load_one(
             suite,
         }]);
     }
-    if stores::is_store_file(&bytes) {
+    if suite::describes_store(&bytes) {
         return Err(Failure::usage(format!(
             "{file} is a store file, not a suite\n  to run a suite on this store: {}\n  \
              to see whether the file fits: raftcheck try {word}",

@@ -3,17 +3,14 @@
 //! Invariant: a folder above the store file is searched only if it has the same owner. A suite can start programs, and anybody
 //! may write to a place such as /tmp. The search ends at the top of the repository, or at `/` outside of one.
 
-use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
-use rundir::audit::AuditRecord;
+use shrink::suite_folder::FolderListing;
 use util::files::shown;
 
-use super::{FOLDER, files};
-
-/// How many levels below a root are searched for misplaced suites.
-const DEPTH_MAX: usize = 4;
+use super::FOLDER;
 
 /// Why a root such as `raftcheck-found` is searched.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,6 +30,8 @@ pub(super) struct Folder {
     /// 0 for a root, and 1 for the folder of a subject.
     pub(super) depth: usize,
     pub(super) suites: Vec<(PathBuf, NamedStore)>,
+    /// Why its files cannot be listed.
+    pub(super) error: Option<io::Error>,
 }
 
 /// What a suite has after `use:`.
@@ -89,21 +88,20 @@ fn roots_above(folder: &Path) -> Vec<PathBuf> {
 }
 
 fn collect(path: PathBuf, origin: Origin, depth: usize, folders: &mut Vec<Folder>) {
-    let mut below: Vec<PathBuf> =
-        fs::read_dir(&path).into_iter().flatten().flatten().map(|entry| entry.path()).collect();
-    // The saved files of a cluster may be YAML too.
-    below.retain(|inner| depth < DEPTH_MAX && inner.is_dir() && AuditRecord::read(inner).is_err());
-    below.sort();
+    let (listing, error) = match FolderListing::read(&path) {
+        Ok(listing) => (listing, None),
+        Err(error) => (FolderListing::default(), Some(error)),
+    };
     let mut suites = Vec::new();
-    for file in files(&path) {
+    for file in listing.suites {
         let bytes = fs::read(&file).unwrap_or_default();
-        // In the folder of a subject, a file that is no suite is a damaged one.
-        if depth == 1 || suite::has_system(&bytes) {
+        // A file that is neither a suite nor a store file is a damaged suite. So is any file in the folder of a subject.
+        if depth == 1 || !suite::describes_store(&bytes) {
             suites.push((file, named_store(&path, &bytes)));
         }
     }
-    folders.push(Folder { path, origin, depth, suites });
-    for inner in below {
+    folders.push(Folder { path, origin, depth, suites, error });
+    for inner in listing.folders {
         collect(inner, origin, depth + 1, folders);
     }
 }

@@ -94,19 +94,6 @@ pub fn is_kept(file: &Path, named: Option<&Path>) -> bool {
         || [file, &real].iter().any(|path| path.ancestors().nth(2).is_some_and(|root| root.ends_with(FOLDER)))
 }
 
-/// The suites in the folder of a subject, sorted by name.
-pub fn files(folder: &Path) -> Vec<PathBuf> {
-    let mut files: Vec<PathBuf> = fs::read_dir(folder)
-        .into_iter()
-        .flatten()
-        .flatten()
-        .map(|entry| entry.path())
-        .filter(|path| suite::is_suite(path))
-        .collect();
-    files.sort();
-    files
-}
-
 /// A file for a new suite of this name. A file that is there may have been shrunk or edited.
 pub fn free_file(folder: &Path, name: &str) -> PathBuf {
     numbered_file(folder, name, '-')

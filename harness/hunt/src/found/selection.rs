@@ -58,6 +58,10 @@ pub fn select(wanted: &[Wanted], named: Option<&Path>, suite_folders: &[PathBuf]
         wanted.iter().map(|subject| of_subject(subject, wanted, &candidates, chosen)).collect();
     let mut left_out = KeptTally::default();
     for folder in &folders {
+        if let Some(error) = &folder.error {
+            let why = format!("this folder cannot be read: {}", error.kind());
+            left_out.leave_out(&folder.path.display().to_string(), &why);
+        }
         for (file, store) in &folder.suites {
             let is_selected =
                 subjects.iter().flat_map(|subject| &subject.suites).any(|suite| suite.file == *file);

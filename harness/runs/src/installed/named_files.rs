@@ -74,7 +74,7 @@ fn files_of(store: &Description, system: &SystemUse) -> BTreeSet<PathBuf> {
 /// The files of the store's folder whose names stand in a source file, such as its configuration or the binary that it starts.
 fn named_in(source: &Path, folder: &Path) -> Vec<PathBuf> {
     // A comment of the store file may name any file, and the file's own words are looked up anyway.
-    if source.extension().is_some_and(|extension| extension == "yaml" || extension == "yml") {
+    if suite::is_yaml(source) {
         return Vec::new();
     }
     let text = fs::read_to_string(source).unwrap_or_default();

@@ -183,7 +183,7 @@ fn every_general_suite_fits_other_sizes_and_other_stores() {
     let vocabulary = with_store(vocabulary(), "my-kv.yaml", my_kv());
     let folder = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../suites")).unwrap();
     let suites: Vec<_> =
-        folder.map(|entry| entry.unwrap().path()).filter(|path| crate::is_suite(path)).collect();
+        folder.map(|entry| entry.unwrap().path()).filter(|path| crate::is_yaml(path)).collect();
     assert!(suites.len() > 20);
     for path in suites {
         let bytes = std::fs::read(&path).unwrap();

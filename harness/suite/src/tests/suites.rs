@@ -11,7 +11,7 @@ use stores::view::ViewField;
 
 use super::schema::{invalid, yaml};
 use crate::registries::vocabulary_of;
-use crate::{Suite, WorkloadEntry, is_suite, read, read_file, schema, vocabulary};
+use crate::{Suite, WorkloadEntry, is_yaml, read, read_file, schema, vocabulary};
 
 /// The bundled store has no actions, and gives its members by address.
 const NEED_A_STORE_FILE: [&str; 3] = ["action", "change-address", "restore-backup"];
@@ -21,7 +21,7 @@ fn suites(directory: &Path, found: &mut Vec<PathBuf>) {
         let path = entry.expect("the suites can be listed").path();
         if path.is_dir() {
             suites(&path, found);
-        } else if is_suite(&path) {
+        } else if is_yaml(&path) {
             found.push(path);
         }
     }
@@ -157,7 +157,7 @@ fn every_fault_is_used_by_a_suite_and_those_for_any_process_by_one_of_etcd() {
     {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(folder);
         let files = fs::read_dir(&folder).expect("the suites can be listed");
-        found.extend(files.map(|file| file.expect("a suite").path()).filter(|path| is_suite(path)));
+        found.extend(files.map(|file| file.expect("a suite").path()).filter(|path| is_yaml(path)));
     }
     let mut used = BTreeSet::new();
     let mut of_etcd = BTreeSet::new();
