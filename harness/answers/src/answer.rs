@@ -186,6 +186,9 @@ pub struct Numbers {
     /// Whether the store file allows the loss: with `converges`, a register may end with the older write of another client.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_loss_allowed: bool,
+    /// Whether the proof of the loss is about a write that was read, and never acknowledged.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_loss_only_read: bool,
     /// If the store is a queue, its messages count as the writes, and this has the rest.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub messages: Option<Messages>,
@@ -244,6 +247,7 @@ impl Numbers {
             lost_writes,
             has_diverged,
             is_loss_allowed,
+            is_loss_only_read: self.is_loss_only_read,
             messages,
             missed_writes,
             ..Self::default()

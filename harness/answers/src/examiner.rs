@@ -191,6 +191,10 @@ impl Examiner {
             control,
         };
         verdict::decide(&mut answer, seen, yardstick);
+        if let Some(numbers) = &mut answer.numbers {
+            numbers.is_loss_only_read =
+                judge::proof::is_loss_only_read(&judgement.judged.checks, &judgement.recorded.history);
+        }
         if answer.verdict != AnswerVerdict::Unsafe {
             remove_data(directory);
         }

@@ -54,6 +54,9 @@ pub struct CellResult {
     pub verdicts: BTreeMap<String, u64>,
     /// The proof from the first run that came out as expected, or else from the first run.
     pub evidence: Vec<String>,
+    /// Whether that run has lost a write that was read, and never acknowledged.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_loss_only_read: bool,
     /// The median duration of a run, including its judgement, in seconds.
     pub seconds_median: f64,
     /// The mean duration of a run, in seconds.
@@ -68,6 +71,7 @@ pub struct Sample {
     /// Why, in one sentence.
     pub headline: String,
     pub evidence: Vec<String>,
+    pub is_loss_only_read: bool,
     /// How long it took, in seconds.
     pub seconds: f64,
 }
@@ -135,6 +139,7 @@ impl CellResult {
             as_expected: samples.iter().filter(good).count() as u64,
             verdicts,
             evidence: shown.evidence.clone(),
+            is_loss_only_read: shown.is_loss_only_read,
             seconds_median: round(times[times.len() / 2]),
             seconds_mean: round(times.iter().sum::<f64>() / times.len() as f64),
         })
@@ -153,13 +158,25 @@ impl Sample {
             }
             _ => (judged.exit, judged.headline.clone()),
         };
-        Self { exit, headline, evidence, seconds }
+        Self {
+            exit,
+            headline,
+            evidence,
+            is_loss_only_read: judge::proof::is_loss_of_run_only_read(judged),
+            seconds,
+        }
     }
 
     /// A run that could not be made.
     pub fn failed(exit: Exit, reason: &str, seconds: f64) -> Self {
         let headline = reason.lines().next().unwrap_or_default().to_owned();
-        Self { exit, headline, evidence: reason.lines().map(str::to_owned).collect(), seconds }
+        Self {
+            exit,
+            headline,
+            evidence: reason.lines().map(str::to_owned).collect(),
+            is_loss_only_read: false,
+            seconds,
+        }
     }
 }
 
@@ -214,7 +231,7 @@ mod tests {
 
     fn sample(exit: Exit, headline: &str, seconds: f64) -> Sample {
         let evidence = vec![format!("because of {headline}")];
-        Sample { exit, headline: headline.to_owned(), evidence, seconds }
+        Sample { exit, headline: headline.to_owned(), evidence, is_loss_only_read: false, seconds }
     }
 
     #[test]

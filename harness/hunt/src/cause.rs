@@ -121,6 +121,9 @@ pub struct FindingCause {
     /// For a wrong value, the worst anomaly among the occurrences.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub anomaly: Option<ValueAnomaly>,
+    /// Whether the example has lost a write that was read, and never acknowledged.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_loss_only_read: bool,
     /// The worst thing that the audit of the example has proven about a replica.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub damage: Option<ReplicaDamage>,
@@ -276,6 +279,7 @@ impl FailedRun<'_> {
             faults,
             is_after_graceful_stops,
             anomaly: None,
+            is_loss_only_read: judge::proof::is_loss_of_run_only_read(self.judged),
             damage: self.replica_damage(),
             trigger,
             point: last.map(|injection| injection.point.clone()),

@@ -111,6 +111,7 @@ impl Finding {
         let cause = self.cause.take().zip(example.cause).map(|(all, run)| FindingCause {
             has_come_without_stalls: !run.stalled_places.is_empty()
                 && (all.is_seen_without_stalls() || run.has_come_without_stalls),
+            is_loss_only_read: run.is_loss_only_read,
             damage: run.damage,
             fault_classes: run.fault_classes,
             fault_classes_in_chinese: run.fault_classes_in_chinese,

@@ -35,6 +35,7 @@ pub(super) fn finding(symptom: &str, classes: &[&str], workload: &str) -> Findin
         faults: classes.len() as u64,
         is_after_graceful_stops: false,
         anomaly: None,
+        is_loss_only_read: false,
         damage: None,
         trigger: None,
         point: None,

@@ -22,6 +22,9 @@ const DAMAGE: &[(&str, &str, &str)] = &[
     (names::READ_AFTER_WRITE, "客户端得到错误的结果", "A client got a wrong answer"),
     (names::LINEARIZABLE, "客户端得到错误的结果", "A client got a wrong answer"),
 ];
+/// The damage of `lost-commits` if the write in its proof was never acknowledged.
+const LOST_AFTER_READ: (&str, &str, &str) =
+    (names::LOST_COMMITS, "一个被读到过的写丢了", "A write that a client had read is gone");
 /// The cause of the damage, by the violated check of the nodes.
 const CAUSES: &[(&str, &str, &str)] = &[
     (names::VOTE_ONCE, "一个节点投了两票", "A node voted twice"),
@@ -71,19 +74,30 @@ impl Mark {
     }
 }
 
-/// The violated checks that explain the result: one for the cause, and one for the damage.
-pub(super) fn telling<'a>(violated: &[&str]) -> impl Iterator<Item = &'a (&'a str, &'a str, &'a str)> {
-    [CAUSES, DAMAGE]
-        .map(|table| table.iter().find(|(name, ..)| violated.contains(name)))
-        .into_iter()
-        .flatten()
+/// What the run of a cell has violated.
+#[derive(Default)]
+pub(in crate::cli) struct Violated<'a> {
+    pub(in crate::cli) checks: Vec<&'a str>,
+    pub(in crate::cli) is_loss_only_read: bool,
+}
+
+impl Violated<'_> {
+    /// The checks that explain the result: one for the cause, and one for the damage.
+    pub(super) fn telling(
+        &self,
+    ) -> impl Iterator<Item = &'static (&'static str, &'static str, &'static str)> {
+        let first =
+            |table: &'static [(&str, &str, &str)]| table.iter().find(|(name, ..)| self.checks.contains(name));
+        let damage = if self.is_loss_only_read { Some(&LOST_AFTER_READ) } else { first(DAMAGE) };
+        first(CAUSES).into_iter().chain(damage)
+    }
 }
 
 /// What a cell has shown, if it came out as expected. `situation` describes another cell by its name.
 /// A claim is stated with its measured figure if `figures` has one, and otherwise with its bound.
 pub(in crate::cli) fn outcome(
     suite: &Suite,
-    violated: &[&str],
+    violated: &Violated<'_>,
     figures: Figures,
     situation: &dyn Fn(&str) -> String,
     language: Language,
@@ -92,12 +106,12 @@ pub(in crate::cli) fn outcome(
         Expect::Safe => vec![localized!(language, "没有发现错误", "No error was found")],
         Expect::Shows(claims) => shown(suite, claims, figures, situation, language),
         Expect::Violates(_) => {
-            telling(violated).map(|(_, zh, en)| localized!(language, zh, en).to_string()).collect()
+            violated.telling().map(|(_, zh, en)| localized!(language, zh, en).to_string()).collect()
         }
     };
     if sentences.is_empty() {
         let opening = localized!(language, "这些检查发现了错误：", "These checks found an error: ");
-        sentences.push(format!("{opening}{}", violated.join(", ")));
+        sentences.push(format!("{opening}{}", violated.checks.join(", ")));
     }
     sentences.dedup();
     sentences

@@ -15,7 +15,7 @@ use util::exit::Exit;
 
 use super::cells::FinishedCell;
 use super::figures::Figures;
-use super::sentence::{Mark, outcome, sentence, telling};
+use super::sentence::{Mark, Violated, outcome, sentence};
 
 const INDENT: &str = "          ";
 /// The columns of the widest [`Mark`].
@@ -67,8 +67,11 @@ pub(super) fn planned(suites: &[&Suite], situation: &dyn Fn(&str) -> String, lan
         });
         let _ = writeln!(text, "  {}  {}", mark(suite, Style::Plain, language), cell.unwrap_or_default());
         if !suite.expect.claims().is_empty() {
-            let _ =
-                writeln!(text, "{INDENT}{}", outcome(suite, &[], Figures::default(), situation, language));
+            let _ = writeln!(
+                text,
+                "{INDENT}{}",
+                outcome(suite, &Violated::default(), Figures::default(), situation, language)
+            );
         }
     }
     text
@@ -88,14 +91,14 @@ fn mark(suite: &Suite, style: Style, language: Language) -> String {
 /// What a cell has shown. A Chinese answer has only the proofs that consist of calls, and leaves the others to the page.
 fn shown(cell: &FinishedCell<'_>, situation: &dyn Fn(&str) -> String, language: Language) -> Vec<String> {
     let checks = cell.run.iter().flat_map(|run| &run.checks);
-    let violated: Vec<&str> =
-        checks.filter(|check| check.is_violated()).map(|check| check.name.as_str()).collect();
+    let checks = checks.filter(|check| check.is_violated()).map(|check| check.name.as_str()).collect();
+    let violated = Violated { checks, is_loss_only_read: cell.result.is_loss_only_read };
     let figures = cell.run.map(Figures::new).unwrap_or_default();
     let mut lines = vec![outcome(cell.suite, &violated, figures, situation, language)];
     if cell.result.runs > 1 && figures != Figures::default() {
         lines.push(localized!(language, "这些数字来自第一次运行。", "These figures are from the first run."));
     }
-    lines.extend(telling(&violated).filter_map(|(name, ..)| proof(cell.run?, name, language)));
+    lines.extend(violated.telling().filter_map(|(name, ..)| proof(cell.run?, name, language)));
     lines
 }
 

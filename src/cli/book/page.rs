@@ -4,10 +4,11 @@
 
 use std::fmt::Write as _;
 
+use checker::properties::names::LOST_COMMITS;
 use suite::{Expect, Language, Suite, localized};
 
 use crate::cli::ask::figures::Figures;
-use crate::cli::ask::sentence::{Mark, outcome, sentence};
+use crate::cli::ask::sentence::{Mark, Violated, outcome, sentence};
 use crate::cli::ask::sources;
 use crate::cli::ask::symptom::PLACEHOLDER;
 use catalogue::results::{CellResult, EntryResult, Results, digest};
@@ -280,8 +281,9 @@ fn result(
         Expect::Violates(names) => names.as_slice(),
         _ => &[],
     };
-    let violated: Vec<&str> =
-        expected.iter().map(String::as_str).filter(|name| words.contains(name)).collect();
+    let checks: Vec<&str> = expected.iter().map(String::as_str).filter(|name| words.contains(name)).collect();
+    let is_loss_only_read = cell.is_loss_only_read && checks.contains(&LOST_COMMITS);
+    let violated = Violated { checks, is_loss_only_read };
     let mark = sentence(&format!("**{}**", Mark::of(&suite.expect).word(language)), language);
     let shown = outcome(suite, &violated, Figures::default(), situation, language);
     format!("{mark}{}{shown}", localized!(language, "", " "))

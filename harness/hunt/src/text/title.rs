@@ -129,6 +129,9 @@ impl Finding {
             (None, _) if has_crashed => {
                 after_faults("节点退出，且没有留下消息", "A node exited without a message")
             }
+            (None, Some(ValueAnomaly::LostWrite)) if cause.is_loss_only_read => {
+                after_faults("被读到过的写入丢失", "A write that had been read was lost")
+            }
             (None, Some(ValueAnomaly::LostWrite)) => {
                 after_faults("已确认的写入丢失", "An acknowledged write was lost")
             }

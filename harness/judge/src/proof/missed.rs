@@ -146,6 +146,12 @@ impl<'h> MissedUpdate<'h> {
         calls
     }
 
+    /// Whether the missed update was acknowledged. Otherwise, only a read has shown that it took effect.
+    pub(super) fn is_acknowledged(&self) -> bool {
+        let writer = || self.writer_of(seen(&self.good)?);
+        stored(&self.good).is_some() || writer().is_some_and(|writer| writer.acknowledged().is_some())
+    }
+
     /// The first read after the wrong answer that shows the missed update. If there is one, the update was not lost.
     fn seen_again(&self) -> Option<Operation<'h>> {
         let value = stored(&self.good).or(seen(&self.good)).filter(|value| **value != Value::Nil)?;

@@ -20,12 +20,13 @@ use checker::verdict::{Counterexample, Verdict};
 use damaged::DamagedValue;
 use missed::{KeyKind, MissedUpdate};
 use rundir::Nanos;
+use rundir::layout::RunDir;
 use rundir::older_releases::verdicts::with_calls;
 use suite::Language;
 pub use words::client_name;
 
-use super::evidence::RecordedRun;
-use super::judged::Check;
+use super::evidence::{RecordedRun, history_of};
+use super::judged::{Check, Judged};
 
 /// The checks whose proofs are often a read that has missed an update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -128,6 +129,28 @@ pub fn completed(stored: &Check, history: &Recording) -> Check {
         });
     }
     check
+}
+
+/// Whether the write that `lost-commits` proves lost is known only from a read. A report must not call such a write acknowledged.
+pub fn is_loss_only_read(checks: &[Check], history: &Recording) -> bool {
+    checks.iter().filter(|check| check.name == LOST_COMMITS).any(|check| {
+        let Verdict::Violated(found) = &check.verdict else { return false };
+        let found = &with_calls(found, history);
+        if let Some(missed) = MissedUpdate::new(LOST_COMMITS, found, history) {
+            return !missed.is_acknowledged();
+        }
+        // Any other proof ends with the answer that lacks the update, and the last update before it is the lost one.
+        calls_in(found, history).is_some_and(|calls| {
+            let update = calls.iter().rev().skip(1).find(|call| !call.op.is_read());
+            update.is_none_or(|update| update.acknowledged().is_none())
+        })
+    })
+}
+
+/// Like [`is_loss_only_read`], for a run whose history is not at hand. It is read only if a write was lost.
+pub fn is_loss_of_run_only_read(run: &Judged) -> bool {
+    run.checks.iter().any(|check| check.name == LOST_COMMITS && check.is_violated())
+        && RunDir::open(&run.directory).is_ok_and(|dir| is_loss_only_read(&run.checks, &history_of(&dir)))
 }
 
 /// A proof in Chinese, without a full stop. `None` unless it consists of calls.

@@ -6,7 +6,7 @@ use checker::params::Params;
 use checker::properties::{self, Run};
 use checker::verdict::{Budget, Counterexample, Verdict, ViolationKind};
 
-use super::{client_name, completed, in_chinese, restate_in};
+use super::{client_name, completed, in_chinese, is_loss_only_read, restate_in};
 use crate::{Check, Expected};
 
 const SECOND: u64 = 1_000_000_000;
@@ -155,6 +155,30 @@ fn the_loss_of_an_update_has_nodes_and_times_even_if_the_old_value_was_written_t
     let end = "client 3 wrote 2 to x, acknowledged by n2 at 3.200 s; client 4 read 1 from x, answered by n1 at 4.200 s. \
                That final read lacks an update of x";
     assert!(proof.summary.starts_with("lost write: ") && proof.summary.ends_with(end), "{proof:?}");
+}
+
+#[test]
+fn a_lost_write_is_called_acknowledged_only_if_it_was() {
+    for (calls, is_only_read) in [
+        ("n1 write x 5; n1 write x 7 ?; n1 read x 7; n2 read x 5", true),
+        ("n1 write x 7 ?; n1 read x 7; n2 read x nil", true),
+        ("n1 write x 5; n1 write x 5; n1 write x 7 ?; n1 read x 7; n2 read x 5", true),
+        ("n1 append l 1; n1 append l 2 ?; n1 list l 1 2; n2 list l 1", true),
+        ("n1 write x 5; n1 write x 7; n1 read x 7; n2 read x 5", false),
+        ("n1 write x 5 ?; n1 read x 5; n1 write x 7; n2 read x 5", false),
+        ("n1 write x 5; n1 write x 5; n1 write x 7; n2 read x 5", false),
+        ("n1 append l 1; n1 append l 2; n2 list l 1", false),
+    ] {
+        let history = history(calls);
+        let proof = restated("lost-commits", &history);
+        assert!(!(is_only_read && proof.title.contains("An acknowledged")), "{calls}: {proof:?}");
+        let check = Check::new("lost-commits", Expected::Holds, Verdict::Violated(proof));
+        assert_eq!(is_loss_only_read(&[check], &history), is_only_read, "{calls}");
+    }
+    let history = history("n1 write x 7 ?; n1 read x 7; n2 read x nil");
+    assert_eq!(restated("lost-commits", &history).title, "A write to x was read, and then lost");
+    let title = restated("linearizable", &history).title;
+    assert_eq!(title, "A client did not see a write to x that had already been read");
 }
 
 #[test]

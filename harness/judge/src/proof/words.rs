@@ -108,10 +108,12 @@ impl MissedUpdate<'_> {
     /// What happened, in a few English words.
     pub(super) fn title(&self) -> String {
         let key = self.wrong.op.key();
-        match (self.check, self.key) {
-            (ValueCheck::LostCommits, _) => format!("An acknowledged write to {key} was lost"),
-            (_, KeyKind::Register(Some(_))) => format!("A client got a stale value of {key}"),
-            _ => format!("A client did not see an acknowledged write to {key}"),
+        match (self.check, self.key, self.is_acknowledged()) {
+            (ValueCheck::LostCommits, _, true) => format!("An acknowledged write to {key} was lost"),
+            (ValueCheck::LostCommits, _, false) => format!("A write to {key} was read, and then lost"),
+            (_, KeyKind::Register(Some(_)), _) => format!("A client got a stale value of {key}"),
+            (.., true) => format!("A client did not see an acknowledged write to {key}"),
+            (.., false) => format!("A client did not see a write to {key} that had already been read"),
         }
     }
 }

@@ -134,7 +134,7 @@ impl RunTimeline {
         if let (Some(violation), Some(loss)) = (&mut timeline.violation, loss)
             && violation.check != loss.name
         {
-            violation.title = title::LOST_WRITE.to_owned();
+            violation.title = title::of_loss(judgement);
         }
         timeline
     }

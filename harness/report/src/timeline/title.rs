@@ -9,7 +9,12 @@ use judge::{Check, Judgement};
 use super::message;
 
 /// The title of a loss, if the proof below it does not single out one write.
-pub(super) const LOST_WRITE: &str = "An acknowledged write was lost";
+pub(super) fn of_loss(judgement: &Judgement) -> String {
+    match judge::proof::is_loss_only_read(&judgement.judged.checks, &judgement.recorded.history) {
+        true => "A write was read, and then lost".to_owned(),
+        false => "An acknowledged write was lost".to_owned(),
+    }
+}
 
 pub(super) fn of_violation(check: &Check, found: &Counterexample, judgement: &Judgement) -> String {
     let recorded = &judgement.recorded;
@@ -25,7 +30,7 @@ pub(super) fn of_violation(check: &Check, found: &Counterexample, judgement: &Ju
         };
     }
     if check.harm() == Harm::LostWrite && found.kind == ViolationKind::Other {
-        return LOST_WRITE.to_owned();
+        return of_loss(judgement);
     }
     capitalised(&found.title)
 }
