@@ -8,8 +8,8 @@ question:
   zh: "多个副本写入如何保证一致性和可靠性？"
   en: "How do writes to several replicas stay consistent and reliable: may a write be acknowledged before a majority has it?"
   answer:
-    zh: "先在多数派落盘并提交，再确认。只写了本地就确认，leader 一旦失效，已确认的写就会丢。"
-    en: "No. A write must first be durable on a majority and committed, and only then acknowledged. If the leader acknowledges after its local write alone, the write is lost when the leader fails."
+    zh: "多数派还没有拿到写入就确认是不安全的，必须先在多数派落盘并提交。只写了本地就确认，leader 一旦失效，已确认的写就会丢。"
+    en: "Acknowledging a write before a majority has it is unsafe. A write must first be durable on a majority and committed. If the leader acknowledges after its local write alone, the write is lost when the leader fails."
   why:
     zh: |
       “先多数、后确认”使确认有意义：任何以后当选的 leader 都有这条日志。

@@ -9,8 +9,8 @@ question:
   zh: "半数节点以上复位且数据丢失，剩余的Leader或者节点是否能成功升主？"
   en: "More than half of the nodes were reset and lost their data: can the remaining one win an election?"
   answer:
-    zh: "可以赢，但没有什么保证它赢：失忆的节点自己就是多数派，也能选出一个空的 leader，于是丢失所有已确认的写。所以不安全。"
-    en: "It can win, but nothing guarantees that. The nodes that lost their data are a majority by themselves and can elect an empty leader. Every acknowledged write is then lost, so this is unsafe."
+    zh: "多数节点丢了数据之后，集群是不安全的。还有数据的节点可能赢得选举，但这没有保证：失忆的节点自己就是多数派，也能选出一个空的 leader，于是丢失所有已确认的写。"
+    en: "A cluster is unsafe once a majority of its nodes has lost its data. The node that still has the data can win an election, but nothing guarantees that. The others are a majority by themselves and can elect an empty leader. Every acknowledged write is then lost."
   why:
     zh: |
       幸存者先参选，空日志的节点会投给它，一切都恢复。幸存者被隔离或慢一步，两个空节点就选出自己的

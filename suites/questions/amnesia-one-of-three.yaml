@@ -9,16 +9,16 @@ question:
   zh: "一个节点丢了全部数据，还能以原来的身份回来吗？"
   en: "May a node that lost all its data come back under its old name?"
   answer:
-    zh: "不能。三个节点里一个失忆就够了：它和一个落后的节点组成多数派，选出没有已提交日志的 leader。要移除它，再以新身份（先做 learner）加入。空节点会不会被拦下取决于实现：只要有别的节点记得它，etcd 就拒绝启动；有的存储则让它直接加入。"
-    en: "No. It is unsafe even if only one node of three lost its data. Together with a lagging node, it forms a majority and elects a leader that lacks a committed entry. Remove the node, and let it join under a new identity, first as a learner. Whether the empty node is stopped depends on the implementation. etcd refuses to start it if a peer remembers it, and other stores let it rejoin."
+    zh: "让丢了数据的节点以原来的身份回到集群是不安全的。三个节点里一个失忆就够了：它和一个落后的节点组成多数派，选出没有已提交日志的 leader。要移除它，再以新身份（先做 learner）加入。空节点会不会被拦下取决于实现：只要有别的节点记得它，etcd 就拒绝启动；有的存储则让它直接加入。"
+    en: "Letting a node that lost its data rejoin under its old name is unsafe, even if it is only one node of three. Together with a lagging node, it forms a majority and elects a leader that lacks a committed entry. Remove the node, and let it join under a new identity, first as a learner. Whether the empty node is stopped depends on the implementation. etcd refuses to start it if a peer remembers it, and other stores let it rejoin."
   why:
     zh: |
-      “半数以上节点丢数据才会出问题”是错的：已提交的日志只保证在一个多数派上，这个多数派里丢一份，就可
+      已提交的日志只保证在一个多数派上，这个多数派里丢一份，就可
       能剩下一份，碰不到下一个多数派。
       它也忘了投过的票和见过的 term，所以还可能在一个 term 里投两次票。
       数据目录里放一个随机编号，其他节点记住它，就能认出“同名但不是同一个”的节点。
     en: |
-      It is wrong to say "only the loss of more than half matters". A committed entry is only guaranteed to be
+      A committed entry is only guaranteed to be
       on one majority. If one of its two copies is lost, the other copy might not be in the next majority.
       The node has also forgotten its votes and terms, so it may vote twice in a term.
       Store a random number in the data directory, and let the other nodes remember it. They can then detect a

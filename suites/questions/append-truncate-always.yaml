@@ -8,8 +8,8 @@ question:
   zh: "Raft会存在follower比leader日志多的情况吗，如何解决"
   en: "Can a follower have more entries than the leader, and may it truncate whenever it receives an AppendEntries?"
   answer:
-    zh: "会有。follower 只能从第一条冲突的日志处截断；没有冲突就不能截断，否则一条迟到的短消息会删掉已经确认的日志。"
-    en: "Yes, it can have more entries. But a follower may truncate only from the first conflicting entry. If nothing conflicts, it must not truncate. Otherwise a short message that arrives late removes entries that the follower has acknowledged."
+    zh: "follower 只能从第一条冲突的日志处截断，即使它的日志比 leader 的多；没有冲突就不能截断，否则一条迟到的短消息会删掉已经确认的日志。"
+    en: "A follower may truncate its log only from the first conflicting entry, even if it has more entries than the leader. If nothing conflicts, it must not truncate. Otherwise a short message that arrives late removes entries that the follower has acknowledged."
   why:
     zh: |
       AppendEntries 可能重复和乱序。先发的 [a] 在 [a,b,c] 之后才到，b、c 已被计入多数；每次都截断就等

@@ -8,8 +8,8 @@ question:
   zh: "Raft算法，commitIndex和lastApplied分别是什么意思，需要持久化吗？"
   en: "What are commitIndex and lastApplied, and how durable must they be?"
   answer:
-    zh: "都是每个节点自己的变量。commitIndex 丢了总是安全的；lastApplied 必须与状态机同样持久，并且和数据原子地写在一起，否则会重复应用或跳过日志。"
-    en: "Each node has its own pair. In the paper's Raft, it is safe to lose commitIndex. lastApplied must be exactly as durable as the state machine, and written atomically with it. Otherwise entries are applied twice or skipped."
+    zh: "commitIndex 和 lastApplied 都是每个节点自己的变量。commitIndex 丢了总是安全的；lastApplied 必须与状态机同样持久，并且和数据原子地写在一起，否则会重复应用或跳过日志。"
+    en: "Each node has its own commitIndex and lastApplied. In the paper's Raft, it is safe to lose commitIndex. lastApplied must be exactly as durable as the state machine, and written atomically with it. Otherwise entries are applied twice or skipped."
   why:
     zh: |
       状态机在内存里：重启后从快照和日志重放，什么都不用另外保存。状态机在磁盘上：记录落后于数据，崩溃

@@ -9,18 +9,16 @@ question:
   zh: "raft能保证kv数据库不读到脏数据吗？如何解决脏读问题？"
   en: "Can Raft keep a KV from dirty reads?"
   answer:
-    zh: "能：只应用已提交的日志，就没有脏读。没来得及应用只会读到“旧”值，不是“脏”值，用 ReadIndex 并等待应用可以消除。"
-    en: "Yes. If only committed entries are applied, there are no dirty reads. An entry that is not applied yet causes a stale read, not a dirty one. You can prevent stale reads too, by using ReadIndex and waiting for the apply."
+    zh: "日志还没提交就应用到状态机是不安全的。提交之后再应用是安全的，不会有脏读。没来得及应用只会读到“旧”值，不是“脏”值，用 ReadIndex 并等待应用可以消除。"
+    en: "Applying an entry before it is committed is unsafe. Applying it afterwards is safe, and gives no dirty reads. An entry that is not applied yet causes a stale read, not a dirty one. You can prevent stale reads too, by using ReadIndex and waiting for the apply."
   why:
     zh: |
       脏读是读到后来被撤销的值。若在追加时就应用，少数派 leader 上的客户端会读到从未提交的写，恢复后它
       又消失，而且各副本的状态已经不同。
-      “不能保证，因为可能没 apply 到状态机”把两件事混在了一起。
     en: |
       A dirty read returns a value that is undone later. Suppose that entries are applied as soon as they are
       appended. Clients of a leader in the minority then read a write that never commits. The write disappears
       after the partition heals, and the replicas differ.
-      The answer "No, since entries may not be applied yet" confuses two different things.
   sources: ["paper 5.3", "thesis 6.4"]
 system:
   use: raftkv

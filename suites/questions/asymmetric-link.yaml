@@ -10,8 +10,8 @@ question:
   zh: "单向断网（只能发不能收，或只能收不能发）会怎样？"
   en: "What do one-way cuts do (a node can send but not receive, or the other way round)?"
   answer:
-    zh: "leader 发得出、收不到回复：没有 CheckQuorum 就停住，有就下台重选。leader 发不出：follower 超时，正常重选。follower 收不到但发得出：没有 PreVote 会不断干扰。旧 leader 在此期间会不会返回旧值，取决于实现怎样读。"
-    en: "If a leader can send but gets no replies, it stalls without CheckQuorum and is replaced with CheckQuorum. If a leader cannot send, the followers time out and elect a new one. If a follower can send but not receive, it disrupts the cluster again and again unless PreVote is on. Whether the old leader returns stale values meanwhile depends on how the implementation reads."
+    zh: "单向断网的后果取决于断的是哪个方向。leader 发得出、收不到回复：没有 CheckQuorum 就停住，有就下台重选。leader 发不出：follower 超时，正常重选。follower 收不到但发得出：没有 PreVote 会不断干扰。旧 leader 在此期间会不会返回旧值，取决于实现怎样读。"
+    en: "The effect of a one-way cut depends on its direction. If a leader can send but gets no replies, it stalls without CheckQuorum and is replaced with CheckQuorum. If a leader cannot send, the followers time out and elect a new one. If a follower can send but not receive, it disrupts the cluster again and again unless PreVote is on. Whether the old leader returns stale values meanwhile depends on how the implementation reads."
   why:
     zh: |
       第一种最隐蔽：follower 一直收到心跳，谁也不会参选，而 leader 什么也提交不了。

@@ -9,8 +9,8 @@ question:
   zh: "从落后的 follower 或已被取代的 leader 上做备份，会怎样？"
   en: "How good is a backup that was taken from a lagging follower or a deposed leader?"
   answer:
-    zh: "能恢复，但比已确认的写要旧，缺少的尾部应当报告。备份接口要先像线性一致读那样确认（ReadIndex），并记下 index。"
-    en: "You can restore it, but it is older than the acknowledged writes. The missing tail should be reported. A backup should first get a confirmation, as a linearizable read does (ReadIndex), and record its index."
+    zh: "从落后的 follower 或已被取代的 leader 取得的备份可以恢复，但缺少最近已确认的写，缺少的部分应当报告。备份接口要先像线性一致读那样确认（ReadIndex），并记下 index。"
+    en: "A backup from a lagging follower or a deposed leader can be restored, but it lacks the latest acknowledged writes. The missing tail should be reported. A backup should first get a confirmation, as a linearizable read does (ReadIndex), and record its index."
   why:
     zh: |
       这里复制的是整个数据目录，所以日志也在其中；状态快照则只含已应用的部分。无论哪种，被取代的 leader 和

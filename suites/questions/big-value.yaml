@@ -8,8 +8,8 @@ question:
   zh: "很大的值（几十 MB）会影响心跳和选举吗？"
   en: "Do very large values disturb heartbeats and elections?"
   answer:
-    zh: "若与心跳共用一条连接，会：大消息没发完，心跳排在后面，follower 超时，反复选举。限制条目的大小和在途的量，或让心跳走单独的通道。"
-    en: "Yes, if they share a connection with heartbeats. Heartbeats wait behind the large messages, followers time out, and elections repeat. Limit the size of entries and the data in flight, or give heartbeats their own channel."
+    zh: "很大的值若与心跳共用一条连接，就会干扰心跳和选举：大消息没发完，心跳排在后面，follower 超时，反复选举。限制条目的大小和在途的量，或让心跳走单独的通道。"
+    en: "Very large values disturb heartbeats and elections if they share a connection with the heartbeats. Heartbeats wait behind the large messages, followers time out, and elections repeat. Limit the size of entries and the data in flight, or give heartbeats their own channel."
   why:
     zh: |
       始终是安全的，只是没有进展。要紧的是“在途的字节除以线路的速度”与选举超时之比，所以这里用窄的线路和 650

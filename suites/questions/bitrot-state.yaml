@@ -8,8 +8,8 @@ question:
   zh: "一个副本的状态悄悄变了，能在它当上 leader 之前发现吗？"
   en: "If a replica's state has silently changed, is that found before it leads?"
   answer:
-    zh: "只有定期比较各副本在同一 index 上的状态哈希才能发现；否则它当上 leader 后就会回答错误的值。"
-    en: "Only if the replicas periodically compare hashes of their states at the same index. Otherwise the damaged replica returns wrong values once it becomes leader."
+    zh: "副本的状态悄悄损坏后，只有定期比较各副本在同一 index 上的状态哈希才能发现；否则这个副本当上 leader 后就会回答错误的值。"
+    en: "Silent damage to a replica's state is found only if the replicas periodically compare hashes of their states at the same index. Otherwise the damaged replica returns wrong values once it becomes leader."
   why:
     zh: |
       Raft 保证的是日志相同。日志之后的错误（内存或磁盘翻位、应用的缺陷）它看不到，选举也只比较日志。

@@ -8,8 +8,8 @@ question:
   en: "What can one lying node do to Raft?"
   zh: "一个说谎（拜占庭）的节点能对 Raft 做什么？"
   answer:
-    en: "It can break every guarantee. A double vote gives two leaders, and a false acknowledgement loses a committed write. Authentication stops outsiders, but only a BFT protocol with 3f+1 nodes stops a lying member."
-    zh: "它能破坏所有保证：投两票会产生两个 leader，虚假的确认会丢掉已提交的写。认证只能挡住外人；要挡住说谎的成员，得用 3f+1 个节点的 BFT 协议。"
+    en: "One lying node can break every guarantee of Raft. A double vote gives two leaders, and a false acknowledgement loses a committed write. Authentication stops outsiders, but only a BFT protocol with 3f+1 nodes stops a lying member."
+    zh: "一个说谎的节点就能破坏 Raft 的所有保证：投两票会产生两个 leader，虚假的确认会丢掉已提交的写。认证只能挡住外人；要挡住说谎的成员，得用 3f+1 个节点的 BFT 协议。"
   why:
     en: |
       With three nodes, two majorities may share only the liar. With four nodes, they also share an honest

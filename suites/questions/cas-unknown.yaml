@@ -9,8 +9,8 @@ question:
   zh: "超时的 CAS 或加锁，检查历史时应怎样对待？"
   en: "How must a checker treat a CAS or a lock whose outcome is unknown?"
   answer:
-    zh: "当作可能在之后任何时刻生效，一直开放到历史结束；也可能从未生效。丢掉它会误报错误，当它失败或当它成功都不对。"
-    en: "Treat it as open until the end of the history. It may take effect at any later time, or never. If you drop it, you get false alarms. It is also wrong to treat it as failed or as successful."
+    zh: "对结果未知的 CAS 或加锁，检查器必须让它一直开放到历史结束：它可能在之后任何时刻生效，也可能从未生效。丢掉它会误报错误，当它失败或当它成功都不对。"
+    en: "A checker must treat a CAS or a lock with an unknown outcome as open until the end of the history. It may take effect at any later time, or never. If you drop it, you get false alarms. It is also wrong to treat it as failed or as successful."
   why:
     zh: |
       例如超时的 CAS(1→2) 之后有人读到 2：若把它当作没有发生，这次读就成了“凭空出现的值”。

@@ -9,8 +9,8 @@ question:
   zh: "各节点随机停顿，长短接近选举超时，会怎样？"
   en: "What do random pauses of about an election timeout on all nodes do?"
   answer:
-    zh: "始终安全，但会频繁换 leader、延迟变差。PreVote 加 CheckQuorum 能限制次数，选举超时应明显大于常见的停顿。安全的前提是实现让多数派确认读和写，因为停顿过的 leader 可能已被取代。"
-    en: "The cluster stays safe, but the leader changes often and latency suffers. PreVote with CheckQuorum limits the leader changes. The election timeout should be clearly longer than the usual pauses. Safety depends on the implementation confirming reads and writes with a majority, because a paused leader may have been replaced."
+    zh: "各节点随机停顿约一个选举超时，集群仍然安全，但会频繁换 leader、延迟变差。PreVote 加 CheckQuorum 能限制次数，选举超时应明显大于常见的停顿。安全的前提是实现让多数派确认读和写，因为停顿过的 leader 可能已被取代。"
+    en: "A cluster stays safe when its nodes pause for about an election timeout, but the leader changes often and latency suffers. PreVote with CheckQuorum limits the leader changes. The election timeout should be clearly longer than the usual pauses. Safety depends on the implementation confirming reads and writes with a majority, because a paused leader may have been replaced."
   why:
     zh: |
       停顿的 leader 被换掉；停顿的 follower 醒来先超时，没有 PreVote 就会干扰现任。

@@ -9,8 +9,8 @@ question:
   zh: "客户端网络故障怎么办？"
   en: "What if the client's network fails in the middle of a request?"
   answer:
-    zh: "结果是未知：可能没到，可能已生效，也可能以后生效。用同一个序号向任何节点重试；不能报告为失败，也不能换新序号重试。"
-    en: "The outcome is unknown. The request may never have arrived, may have taken effect, or may take effect later. Retry it at any node with the same sequence number. Do not report it as failed, and do not retry it with a new number."
+    zh: "客户端的网络在请求中途断开时，请求的结果是未知的：可能没到，可能已生效，也可能以后生效。用同一个序号向任何节点重试；不能报告为失败，也不能换新序号重试。"
+    en: "If a client's network fails in the middle of a request, the outcome of that request is unknown. The request may never have arrived, may have taken effect, or may take effect later. Retry it at any node with the same sequence number. Do not report it as failed, and do not retry it with a new number."
   why:
     zh: |
       报告失败的写后来生效了，就是错误的结果；换序号重试，则可能执行两次。

@@ -10,8 +10,8 @@ question:
   zh: "某个节点的时钟前后跳动一小时，会怎样？"
   en: "What if a node's clock jumps an hour forward or back?"
   answer:
-    zh: "计时器用单调时钟就毫无影响。用墙上时钟：往前跳引起多余的选举，往后跳让失效检测停住，基于它的租约还会让客户端读到旧值。"
-    en: "Nothing happens if the timers use a monotonic clock. If they use the wall clock, a jump forward starts needless elections, and a jump back stops failure detection. Leases based on the wall clock give stale reads."
+    zh: "计时器用单调时钟时，节点的时钟跳变没有任何影响。用墙上时钟：往前跳引起多余的选举，往后跳让失效检测停住，基于它的租约还会让客户端读到旧值。"
+    en: "A jump of a node's clock has no effect if the timers use a monotonic clock. If they use the wall clock, a jump forward starts needless elections, and a jump back stops failure detection. Leases based on the wall clock give stale reads."
   why:
     zh: |
       Raft 的安全不依赖时钟，唯一的例外是 lease 读。

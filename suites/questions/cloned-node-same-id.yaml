@@ -10,8 +10,8 @@ question:
   zh: "克隆了一台虚拟机，两个进程用同一个节点 id，会怎样？"
   en: "A machine was cloned, and two processes run under one node id: what happens?"
   answer:
-    zh: "不安全：两个进程以同一个名字要票、投票、确认，给一个的票会让另一个当选，已提交的数据可能丢失。节点要按数据目录的编号和启动次数识别，后来的那个要被拒绝。克隆会不会被发现，取决于实现怎样识别节点。"
-    en: "It is unsafe. Both processes request votes, vote and acknowledge under one name. A vote for one can elect the other, which may lack committed entries. Identify each node by the id of its data directory and that directory's number of starts, and refuse the second process. Whether the clone is noticed depends on how the implementation identifies its peers."
+    zh: "两个进程使用同一个节点 id 是不安全的：它们以同一个名字要票、投票、确认，给一个的票会让另一个当选，已提交的数据可能丢失。节点要按数据目录的编号和启动次数识别，后来的那个要被拒绝。克隆会不会被发现，取决于实现怎样识别节点。"
+    en: "Running two processes under one node id is unsafe. Both processes request votes, vote and acknowledge under one name. A vote for one can elect the other, which may lack committed entries. Identify each node by the id of its data directory and that directory's number of starts, and refuse the second process. Whether the clone is noticed depends on how the implementation identifies its peers."
   why:
     zh: |
       Raft 的每一条承诺（选票、确认）都属于“一个有记忆的节点”；克隆之后记忆分成两份，名字却只有一个。

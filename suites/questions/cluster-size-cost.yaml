@@ -8,8 +8,8 @@ question:
   zh: "怎么确定集群的数量比较合适？"
   en: "How many nodes should a cluster have?"
   answer:
-    zh: "多数情况 3 或 5 个。每多两个节点多容忍一个失效，但 leader 的发送量线性增加，写要等更多的确认；更多的副本可以做成 learner。"
-    en: "Usually 3 or 5. Every two extra nodes tolerate one more failure. But the leader sends proportionally more data, and a write waits for more acknowledgements. Further replicas can be learners."
+    zh: "集群一般用 3 个或 5 个节点。每多两个节点多容忍一个失效，但 leader 的发送量线性增加，写要等更多的确认；更多的副本可以做成 learner。"
+    en: "A cluster should usually have 3 or 5 nodes. Every two extra nodes tolerate one more failure. But the leader sends proportionally more data, and a write waits for more acknowledgements. Further replicas can be learners."
   why:
     zh: |
       5 个的好处是：一个在维护时，还能再坏一个。

@@ -9,8 +9,8 @@ question:
   zh: "多数算成 ⌊n/2⌋，或者取中位数时没有排序，会怎样？"
   en: "What if a majority is computed as floor(n/2), or the median is taken of an unsorted list?"
   answer:
-    zh: "不安全：副本不到多数就当作已提交。即使没有丢数据，也要能从确认记录里查出“提交时没有多数”。"
-    en: "It is unsafe, because entries count as committed without a majority. A checker has to detect this from the recorded acknowledgements, even if nothing was lost."
+    zh: "把多数派算成 ⌊n/2⌋，或者不排序就取中位数，都是不安全的：副本不到多数就当作已提交。即使没有丢数据，也要能从确认记录里查出“提交时没有多数”。"
+    en: "Computing a majority as floor(n/2), or as the median of an unsorted list, is unsafe, because entries count as committed without a majority. A checker has to detect this from the recorded acknowledgements, even if nothing was lost."
   why:
     zh: |
       多数是 ⌊n/2⌋+1。n 为偶数时，n/2 个节点的两组可以不相交。

@@ -8,8 +8,8 @@ question:
   zh: "消除不安全的日志访问和丢弃日志条目：什么时候可以删日志？"
   en: "When may the log before a snapshot be discarded?"
   answer:
-    zh: "快照落盘之后。先删日志后存快照，崩溃后两样都没有，节点就成了失忆的节点，已确认的日志可能丢失。"
-    en: "Discard it once the snapshot is durable. If you discard the log first, a crash leaves neither the log nor the snapshot. The node has then forgotten entries that it acknowledged, and committed entries may be lost."
+    zh: "快照落盘之后，才可以删除它之前的日志。先删日志后存快照，崩溃后两样都没有，节点就成了失忆的节点，已确认的日志可能丢失。"
+    en: "The log before a snapshot may be discarded only once that snapshot is durable. If you discard the log first, a crash leaves neither the log nor the snapshot. The node has then forgotten entries that it acknowledged, and committed entries may be lost."
   why:
     zh: |
       一个节点这样失忆，与丢了磁盘一样危险；全部节点一起掉电，数据就没有了。

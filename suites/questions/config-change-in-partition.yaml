@@ -10,8 +10,8 @@ question:
   zh: "同步配置时出现网络分区怎么处理"
   en: "What if the network is partitioned while a configuration is being replicated?"
   answer:
-    zh: "少数派一侧提交不了它的变更；恢复后这条未提交的配置被截断，节点退回前一个配置。不退回就会按错误的成员计数，不安全。"
-    en: "The minority cannot commit its change. After the partition heals, the uncommitted configuration is truncated, and the node goes back to the previous one. A node that does not go back counts the wrong members, which is unsafe."
+    zh: "网络分区时，少数派一侧提交不了成员变更；恢复后这条未提交的配置被截断，节点退回前一个配置。不退回就会按错误的成员计数，不安全。"
+    en: "During a partition, the minority cannot commit a membership change. After the partition heals, the uncommitted configuration is truncated, and the node goes back to the previous one. A node that does not go back counts the wrong members, which is unsafe."
   why:
     zh: |
       配置写进日志就生效，所以截断日志也必须截断配置：节点要能从日志或快照找到截断点之前最新的配置。

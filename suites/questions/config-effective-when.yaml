@@ -10,8 +10,8 @@ question:
   zh: "新的成员配置从什么时候开始生效：写进日志时，提交时，还是应用时？"
   en: "When does a configuration count: when it is in the log, when it is committed, or when it is applied?"
   answer:
-    zh: "论文：写进日志就生效，不管是否提交。改为应用时才生效也可以，但要保证有未应用的配置时不参选，否则一个 term 可能有两个 leader。"
-    en: "In the paper, it counts as soon as it is in the log, committed or not. \"When applied\" can also be made to work. But then a node must not campaign while it has a committed configuration that it has not applied. Otherwise a term can have two leaders."
+    zh: "按照 Raft 论文，配置一写进日志就生效，不管是否提交。改为应用时才生效也可以，但要保证有未应用的配置时不参选，否则一个 term 可能有两个 leader。"
+    en: "In the Raft paper, a configuration counts as soon as it is in the log, committed or not. \"When applied\" can also be made to work. But then a node must not campaign while it has a committed configuration that it has not applied. Otherwise a term can have two leaders."
   why:
     zh: |
       应用得慢的节点按几次变更之前的成员计数，那个多数派与最新配置的多数派可以不相交。

@@ -8,8 +8,8 @@ question:
   zh: "leader 和 follower 的日志 有一个index 上的 日志 term 相同，那么之前的日志也是相同的吗？"
   en: "If leader and follower have the same term at one index, are all earlier entries the same?"
   answer:
-    zh: "是的（Log Matching）。一个 term 只有一个 leader，它在一个 index 上只写一条；而每次追加都检查前一条的 index 和 term，归纳下去前面都相同。"
-    en: "Yes, this is Log Matching. A term has one leader, and that leader creates one entry for each index. Each append also checks the index and term of the previous entry. By induction, all earlier entries are the same."
+    zh: "两份日志在同一个 index 上的 term 相同，则之前的条目全部相同（Log Matching）。一个 term 只有一个 leader，它在一个 index 上只写一条；而每次追加都检查前一条的 index 和 term，归纳下去前面都相同。"
+    en: "If two logs have the same term at one index, all their earlier entries are the same. This is Log Matching. A term has one leader, and that leader creates one entry for each index. Each append also checks the index and term of the previous entry. By induction, all earlier entries are the same."
   why:
     zh: |
       前半句保证同一位置的命令相同，后半句保证前缀相同。去掉 prevLogIndex/prevLogTerm 的检查，前半句还

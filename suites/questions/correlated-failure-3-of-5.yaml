@@ -8,8 +8,8 @@ question:
   zh: "5 个节点分在两个机房（2+3），丢了 3 个的那个机房会怎样？"
   en: "Five nodes in two data centres (2+3), and the one with three is lost: what then?"
   answer:
-    zh: "停写，直到机房回来；没有哪个 Raft 设置能改变这一点。第三个地点（2+2+1，哪怕只放 witness）才能容忍任何一个机房失效。"
-    en: "Writes stop until that data centre returns. No Raft setting changes this. With a third site (2+2+1), the cluster tolerates the loss of any one site. A witness is enough for the third site."
+    zh: "五个节点分在两个机房，放了三个的那个机房失效后，写入会停止，直到这个机房恢复；没有哪个 Raft 设置能改变这一点。第三个地点（2+2+1，哪怕只放 witness）才能容忍任何一个机房失效。"
+    en: "If the data centre with three of five nodes is lost, writes stop until it returns. No Raft setting changes this. With a third site (2+2+1), the cluster tolerates the loss of any one site. A witness is enough for the third site."
   why:
     zh: |
       剩下两个不知道另一边是死了还是只是连不上；若让它们继续，另一边也可能在继续。

@@ -10,8 +10,8 @@ question:
   zh: "CPU 严重不足时会怎样？"
   en: "What happens when the nodes get far too little CPU?"
   answer:
-    zh: "安全，但心跳来不及处理，会反复选举。心跳要有自己的优先级，不能排在大量请求之后；过载时要拒绝新请求。会不会换 leader 取决于实现的选举超时；按 etcd 的超时，变慢的 leader 可以继续在位。"
-    en: "The cluster stays safe, but heartbeats are handled too late and elections repeat. Heartbeats need priority over the mass of requests. An overloaded node should refuse new requests. Whether the leader changes depends on the implementation's election timeout. With that of etcd, a slowed leader can stay in office."
+    zh: "CPU 严重不足时集群仍然安全，但心跳来不及处理，会反复选举。心跳要有自己的优先级，不能排在大量请求之后；过载时要拒绝新请求。会不会换 leader 取决于实现的选举超时；按 etcd 的超时，变慢的 leader 可以继续在位。"
+    en: "A cluster that gets far too little CPU stays safe, but heartbeats are handled too late and elections repeat. Heartbeats need priority over the mass of requests. An overloaded node should refuse new requests. Whether the leader changes depends on the implementation's election timeout. With that of etcd, a slowed leader can stay in office."
   why:
     zh: |
       过载引起选举，选举后积压的请求一起到来，又造成过载，这是正反馈。

@@ -9,8 +9,8 @@ question:
   zh: "如何保证客户端请求只执行了一次呢？去重表放在哪里？"
   en: "Where must the deduplication table be kept?"
   answer:
-    zh: "在复制的状态机里，并写进快照。只在 leader 内存里，换 leader 后会重复执行；快照里没有它，装过快照的副本会和别人不同。"
-    en: "Keep it in the replicated state machine and in its snapshots. If it is only in the leader's memory, requests are executed again after a leader change. If it is missing from snapshots, a replica that loads a snapshot differs from the others."
+    zh: "去重表必须放在复制的状态机里，并写进快照。只在 leader 内存里，换 leader 后会重复执行；快照里没有它，装过快照的副本会和别人不同。"
+    en: "The deduplication table belongs in the replicated state machine and in its snapshots. If it is only in the leader's memory, requests are executed again after a leader change. If it is missing from snapshots, a replica that loads a snapshot differs from the others."
   why:
     zh: |
       第二种更糟：同一条重复的日志，有的副本执行、有的跳过，状态从此不同，而且没有人察觉。

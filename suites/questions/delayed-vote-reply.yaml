@@ -8,8 +8,8 @@ question:
   zh: "旧 term 的选票迟到了，可以算进新的选举吗？同一张票收到两次呢？"
   en: "May a vote of an older term that arrives late be counted, or one vote that arrives twice?"
   answer:
-    zh: "都不可以。旧 term 的票只属于那次选举；同一个人的票只算一次。否则一个 term 可能有两个 leader。"
-    en: "No, in both cases. A vote is valid only for the election of its term, and each voter counts once. Otherwise a term can have two leaders."
+    zh: "把旧 term 迟到的选票算进来，或者把同一张票算两次，都是不安全的。旧 term 的票只属于那次选举；同一个人的票只算一次。否则一个 term 可能有两个 leader。"
+    en: "Counting a late vote of an older term is unsafe, and so is counting one vote twice. A vote is valid only for the election of its term, and each voter counts once. Otherwise a term can have two leaders."
   why:
     zh: |
       投票者在新的 term 里可能已投给别人，把它旧的同意算进来，就等于它投了两票。

@@ -8,8 +8,8 @@ question:
   zh: "新建或改名文件之后，需要 fsync 目录吗？"
   en: "Must the directory be synced after a file was created or renamed?"
   answer:
-    zh: "需要。文件内容落盘了，目录项可能还没有；掉电后整个段或快照文件不见了，其中已确认的日志也随之丢失。"
-    en: "Yes. The file's content may be durable while its directory entry is not. After a power failure, the whole segment or snapshot is then missing, including its acknowledged entries."
+    zh: "创建文件或改名之后不 fsync 目录是不安全的。文件内容落盘了，目录项可能还没有；掉电后整个段或快照文件不见了，其中已确认的日志也随之丢失。"
+    en: "Skipping the fsync of the directory after creating or renaming a file is unsafe. The file's content may be durable while its directory entry is not. After a power failure, the whole segment or snapshot is then missing, including its acknowledged entries."
   why:
     zh: |
       fsync 一个文件并不保证它的名字已经落盘，这是 POSIX 的规定；有的文件系统碰巧会，有的不会。

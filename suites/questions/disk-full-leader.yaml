@@ -9,8 +9,8 @@ question:
   zh: "磁盘写满（leader、一个 follower、或全部）时安全吗？"
   en: "Is it safe when the disk fills up, on the leader, on one follower, or on all?"
   answer:
-    zh: "停止接受或退出都安全：follower 满了照常服务，leader 满了要换 leader，全部满了就停写，腾出空间后恢复。忽略写失败而继续确认则不安全。"
-    en: "It is safe if the node stops accepting writes or exits. If a follower's disk is full, service continues, but a leader with a full disk must be replaced. If all disks are full, writes stop until there is space. It is unsafe to ignore the failed write and acknowledge it."
+    zh: "磁盘写满时，节点停止接受写入或者退出都是安全的：follower 满了照常服务，leader 满了要换 leader，全部满了就停写，腾出空间后恢复。忽略写失败而继续确认则不安全。"
+    en: "A full disk is safe if the node stops accepting writes or exits. If a follower's disk is full, service continues, but a leader with a full disk must be replaced. If all disks are full, writes stop until there is space. It is unsafe to ignore the failed write and acknowledge it."
   why:
     zh: |
       确认意味着已落盘；没有地方写就没有资格确认。

@@ -10,8 +10,8 @@ question:
   zh: "两个节点各自初始化成新集群，再互相指向，会怎样？"
   en: "Two nodes are each initialised as a new cluster and then pointed at each other: what happens?"
   answer:
-    zh: "它们是两段不同的历史，不能合并；集群标识不同就应拒绝。不检查则日志混合，已确认的写会丢。"
-    en: "They have two separate histories, which cannot be joined. If their cluster ids differ, they refuse each other. Without this check, the logs mix and acknowledged writes are lost."
+    zh: "两个节点各自初始化成新集群后，得到的是两段不同的历史，不能合并；集群标识不同就应拒绝。不检查则日志混合，已确认的写会丢。"
+    en: "Two nodes that were each initialised as a new cluster have two separate histories, which cannot be joined. If their cluster ids differ, they refuse each other. Without this check, the logs mix and acknowledged writes are lost."
   why:
     zh: |
       两边的第一条日志都是 index 1、term 1，内容却不同，而 Raft 认为相同。

@@ -10,19 +10,18 @@ question:
   zh: "raft 出现双主时能对外提供服务吗"
   en: "With two leaders, can Raft serve clients?"
   answer:
-    zh: "能，由 term 较新、有多数派的那个服务。新 leader 当选之后才开始的写，旧 leader 不会确认；之前已在途的写可能被确认，那时新 leader 也有它。旧 leader 的读只有经过确认（日志、ReadIndex）才安全，本地读会返回旧值。"
-    en: "Yes, through the leader of the newer term, which has the majority. The old leader never acknowledges a write that begins after that election. It may acknowledge an earlier write, and the new leader then has that write. Reads at the old leader are safe only if confirmed (log, ReadIndex), and local reads are stale."
+    zh: "同时存在两个 leader 时，由 term 较新、拥有多数派的那个提供服务。新 leader 当选之后才开始的写，旧 leader 不会确认；之前已在途的写可能被确认，那时新 leader 也有它。旧 leader 的读只有经过确认（日志、ReadIndex）才安全，本地读会返回旧值。"
+    en: "While there are two leaders, the one of the newer term serves clients, because it has the majority. The old leader never acknowledges a write that begins after that election. It may acknowledge an earlier write, and the new leader then has that write. Reads at the old leader are safe only if confirmed (log, ReadIndex), and local reads are stale."
   why:
     zh: |
       不同 term 的两个“leader”是正常现象，只有一个能提交新日志，因为另一个凑不齐多数派。
-      “Raft 没有实质的脑裂”“两个 leader 其实没关系”对日志成立，对没有保护的读不成立。lease 读在租约到
+      两个 leader 并存不会损害日志，但会让没有保护的读出错。lease 读在租约到
       期前可用，前提是时钟误差在界限内并且投票者遵守租约。
       恢复后旧 leader 变成 follower，它未提交的尾部被覆盖。
     en: |
       It is normal to have two "leaders" of different terms. Only one can commit new entries, because the
       other has no majority.
-      People say "there is no real split brain" and "two leaders do not matter". This is true for the log, but
-      not for unprotected reads. Lease reads work until the lease ends, if clocks stay within their bound and
+      Two such leaders are harmless for the log, but not for unprotected reads. Lease reads work until the lease ends, if clocks stay within their bound and
       voters respect the lease.
       After the partition heals, the old leader becomes a follower and its uncommitted tail is overwritten.
   sources: ["paper 5.4 and 8", "thesis 6.4"]

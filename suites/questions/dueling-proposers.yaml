@@ -8,8 +8,8 @@ question:
   en: "Can proposers of Paxos hold each other up for ever, and how do its elections differ from those of Raft?"
   zh: "Paxos 会活锁吗？它的选举和 Raft 有什么区别？"
   answer:
-    en: "Yes, this is the livelock of Paxos. Each proposer's prepare cancels the accept of the other one. A single leader or a random backoff ends it, just as random election timeouts end Raft's split votes."
-    zh: "会，这就是 Paxos 的活锁：每个 proposer 的 prepare 都让对方的 accept 作废。固定一个 leader 或随机退避可以解决，正如 Raft 用随机选举超时解决分票。"
+    en: "Proposers of Paxos can hold each other up for ever, which is called a livelock. Each proposer's prepare cancels the accept of the other one. A single leader or a random backoff ends it, just as random election timeouts end Raft's split votes."
+    zh: "Paxos 的多个 proposer 可能一直互相阻挠，形成活锁：每个 proposer 的 prepare 都让对方的 accept 作废。固定一个 leader 或随机退避可以解决，正如 Raft 用随机选举超时解决分票。"
   why:
     en: |
       Paxos lets every proposer begin a round for every value, so each write can meet a competing proposer.

@@ -9,8 +9,8 @@ question:
   zh: "负载均衡或代理超时后自动重试 POST，会怎样？"
   en: "What if a proxy repeats POST requests after a timeout?"
   answer:
-    zh: "没有复制的去重就会执行两次；有去重就安全。代理若把超时变成 5xx“失败”告诉客户端，也是错误：结果其实未知。"
-    en: "Without replicated deduplication, the requests are executed twice. With it, they are not. A proxy must also not turn a timeout into a 5xx \"failed\", because the outcome is unknown."
+    zh: "代理重发的请求会执行两次，除非存储在复制的状态机里做了去重。代理若把超时变成 5xx“失败”告诉客户端，也是错误：结果其实未知。"
+    en: "A request that a proxy repeats is executed twice, unless the store has replicated deduplication. A proxy must also not turn a timeout into a 5xx \"failed\", because the outcome is unknown."
   why:
     zh: |
       重试可能走另一条路到另一个节点，与原请求同时在途，所以按连接去重没有用，要按客户端的编号。

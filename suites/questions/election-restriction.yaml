@@ -8,22 +8,20 @@ question:
   zh: "raft 中大多数节点提交某条日志后，未包含该日志的某个节点能成为 leader 吗？"
   en: "After a majority has committed an entry, can a node without it become leader?"
   answer:
-    zh: "不能。它可以参选，但当选需要的多数派里总有一个节点持有这条日志，那个节点会因为候选人的日志更旧而拒绝。"
-    en: "No. It may campaign, but every majority contains a node that has the entry. That node refuses to vote for a candidate whose log is older than its own."
+    zh: "缺少已提交日志的节点当不上 leader。它可以参选，但当选需要的多数派里总有一个节点持有这条日志，那个节点会因为候选人的日志更旧而拒绝。"
+    en: "A node that lacks a committed entry cannot become leader. It may campaign, but every majority contains a node that has the entry. That node refuses to vote for a candidate whose log is older than its own."
   why:
     zh: |
       已提交的日志在一个多数派上，当选也要一个多数派，两者必有共同的节点。投票者比较最后一条日志的
       (term, index)，比自己旧就不投。
-      准确地说，当选者不一定是全体中日志最新的，只是至少和每个投票给它的节点一样新。“拥有最新日志、最
-      多数据的节点当选”说得太过。
+      准确地说，当选者不一定是全体中日志最新的，只是至少和每个投票给它的节点一样新。
       去掉这条限制，缺少日志的节点当选后会让别人截断已提交的日志。
     en: |
       A committed entry is on a majority, and a candidate needs a majority to win. So the two majorities share
       a node. A voter compares the term and index of the last entries, and refuses a candidate with an older
       log.
       To be exact, the winner does not always have the newest log of all. Its log is at least as new as the
-      log of each node that voted for it. So "the node with the newest, or the most, data wins" claims too
-      much.
+      log of each node that voted for it.
       Without this restriction, a node that lacks entries wins and makes the others truncate committed
       entries.
   sources: ["paper 5.4.1", "thesis 3.6.1"]

@@ -9,8 +9,8 @@ question:
   zh: "选举超时的设置一般多久，为什么这么设置？"
   en: "How long should the election timeout be, and why?"
   answer:
-    zh: "广播时间 ≪ 选举超时 ≪ 平均故障间隔，一般取往返加落盘时间的 10 倍以上；论文在局域网用 150–300 ms。它只影响可用性。"
-    en: "The rule is: broadcast time << election timeout << mean time between failures. The timeout is usually at least ten times a round trip with fsync. The paper uses 150-300 ms in a local network. The choice matters only for availability."
+    zh: "选举超时应满足：广播时间 ≪ 选举超时 ≪ 平均故障间隔，一般取往返加落盘时间的 10 倍以上；论文在局域网用 150–300 ms。它只影响可用性。"
+    en: "The election timeout should satisfy broadcast time << election timeout << mean time between failures. The timeout is usually at least ten times a round trip with fsync. The paper uses 150-300 ms in a local network. The choice matters only for availability."
   why:
     zh: |
       太短，正常的抖动就会引发选举，甚至选票还没回来就又超时，一直选不出。太长，leader 失效后要等更

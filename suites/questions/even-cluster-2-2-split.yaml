@@ -10,8 +10,8 @@ question:
   zh: "raft 这种协议要满足奇数节点吗？出现 2 2 的网络分区就不可用了"
   en: "Must a Raft cluster have an odd number of nodes, since a 2-2 split stops an even one?"
   answer:
-    zh: "不必须。2-2 分区时两边都凑不齐 3 票，于是停止写入，但不会丢数据也不会脑裂，网络恢复后继续。这说的是四个节点同属一个 Raft 组。若实现只放三个副本（如 NATS 的 stream），有一半可以继续。"
-    en: "No. In a 2-2 split, neither side has the 3 nodes needed for a majority, so writes stop. But no data is lost, and there is no split brain. The cluster continues when the network is back. This holds for one Raft group of all four nodes. If an implementation keeps only three replicas, as a stream of NATS may, one half goes on."
+    zh: "偶数个节点的 Raft 集群是安全的，但对半分区会让它停止服务。2-2 分区时两边都凑不齐 3 票，于是停止写入，但不会丢数据也不会脑裂，网络恢复后继续。这说的是四个节点同属一个 Raft 组。若实现只放三个副本（如 NATS 的 stream），有一半可以继续。"
+    en: "A Raft cluster with an even number of nodes is safe, but a split in half stops it. In a 2-2 split, neither side has the 3 nodes needed for a majority, so writes stop. But no data is lost, and there is no split brain. The cluster continues when the network is back. This holds for one Raft group of all four nodes. If an implementation keeps only three replicas, as a stream of NATS may, one half goes on."
   why:
     zh: |
       4 的多数是 3。停止的时间正好是分区的时间加一次选举（若 leader 在分区期间下台）。

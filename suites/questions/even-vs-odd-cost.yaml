@@ -8,8 +8,8 @@ question:
   zh: "为什么节点个数是奇数（节约成本）"
   en: "Why an odd number of nodes (to save cost)?"
   answer:
-    zh: "因为偶数多出的那个节点不增加能容忍的失效数，却让每次写多等一个确认。这是成本问题，不是正确性问题。"
-    en: "With an even size, the extra node does not let the cluster tolerate more failures. It also makes each write wait for one more acknowledgement. This is a matter of cost, not of correctness."
+    zh: "偶数个节点能容忍的故障数并不比少一个节点时多：三个节点和四个节点都只能容忍一个。多出的节点还让每次写多等一个确认。这是成本问题，不是正确性问题。"
+    en: "A cluster of an even size tolerates no more failures than one with a node fewer: three nodes and four nodes both survive one. The extra node also makes each write wait for one more acknowledgement. This is a matter of cost, not of correctness."
   why:
     zh: |
       3、4、5、6 个节点分别容忍 1、1、2、2 个失效；多数分别是 2、3、3、4。

@@ -8,8 +8,8 @@ question:
   zh: "客户端连接太多，文件描述符耗尽，会怎样？"
   en: "What if clients open so many connections that file descriptors run out?"
   answer:
-    zh: "应当安全并保持可用：为节点之间的连接和日志文件预留描述符，多余的客户端被拒绝。否则 leader 接不上 follower，或打不开新的日志段。"
-    en: "The cluster should stay safe and available. For that, a node reserves descriptors for peers and log files, and refuses surplus clients. Otherwise the leader cannot reach its followers or open a new log segment."
+    zh: "客户端连接多到耗尽文件描述符时，集群应当保持安全和可用：为节点之间的连接和日志文件预留描述符，多余的客户端被拒绝。否则 leader 接不上 follower，或打不开新的日志段。"
+    en: "A cluster should stay safe and available when clients open more connections than it has file descriptors for. For that, a node reserves descriptors for peers and log files, and refuses surplus clients. Otherwise the leader cannot reach its followers or open a new log segment."
   why:
     zh: |
       打不开文件与磁盘满一样，不能确认，也不能带病继续。

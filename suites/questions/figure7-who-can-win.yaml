@@ -9,8 +9,8 @@ question:
   zh: "论文图 7 的 leader 死了，a 到 f 谁可以当选？"
   en: "The leader of figure 7 dies: which of a to f can be elected?"
   answer:
-    zh: "a、c、d 可以，b、e、f 不可以。7 个节点要 4 票：a 得 a、b、e、f，c 得 a、b、c、e、f，d 得全部 6 票。"
-    en: "Nodes a, c and d can win, but b, e and f cannot. With 7 nodes, a candidate needs 4 votes. Node a gets the votes of a, b, e and f. Node c gets a, b, c, e and f, and node d gets all six."
+    zh: "在 Raft 论文的图 7 中，a、c、d 可以当选，b、e、f 不能当选。7 个节点要 4 票：a 得 a、b、e、f，c 得 a、b、c、e、f，d 得全部 6 票。"
+    en: "In figure 7 of the Raft paper, nodes a, c and d can be elected, but b, e and f cannot. With 7 nodes, a candidate needs 4 votes. Node a gets the votes of a, b, e and f. Node c gets a, b, c, e and f, and node d gets all six."
   why:
     zh: |
       每人比较最后一条的 term，再比长度：b 只有自己和 f 投它；e 有自己、b 和 f；f 只有自己。

@@ -8,19 +8,19 @@ question:
   zh: "为什么 leader 只能靠数副本提交当前 term 的日志（论文图 8）？"
   en: "Why may a leader commit only entries of its current term by counting copies?"
   answer:
-    zh: "因为旧 term 的日志即使在多数派上，仍可能被一个最后日志 term 更大的节点当选后覆盖。当前 term 的日志在多数派上之后，那样的节点就不能当选了。"
-    en: "An entry of an older term can be on a majority and still be overwritten. A node whose last entry has a larger term can win an election and replace it. Once an entry of the current term is on a majority, such a node cannot win."
+    zh: "按副本数提交旧 term 的日志是不安全的：旧 term 的日志即使在多数派上，仍可能被一个最后日志 term 更大的节点当选后覆盖。当前 term 的日志在多数派上之后，那样的节点就不能当选了。"
+    en: "Committing an entry of an older term by counting its copies is unsafe. Such an entry can be on a majority and still be overwritten. A node whose last entry has a larger term can win an election and replace it. Once an entry of the current term is on a majority, such a node cannot win."
   why:
     zh: |
       论文图 8：S1 在 term 2 写入的日志，到 term 4 才复制到多数派；若此时就算提交，S5 凭 term 3 的日志
       仍能当选并覆盖它。
-      所以“复制到多数就是已提交”不准确，旧日志要随其后的当前 term 日志间接提交。
+      所以复制到多数派的日志不一定已经提交，旧日志要随其后的当前 term 日志间接提交。
       no-op 缩短了等待，但不能代替这条规则：旧日志和 no-op 分在两条消息里时，同样的错误仍会发生。
       带 no-op 时怎样出错，可以运行 `raftcheck ask log-1-2-vs-1-3` 来看。
     en: |
       In figure 8, an entry of term 2 reaches a majority only in term 4. Suppose that it counted as committed
       then. S5 could still win with its entry of term 3 and overwrite it.
-      So "on a majority means committed" is not exact. Older entries are committed indirectly, through a later
+      So an entry on a majority is not always committed. Older entries are committed indirectly, through a later
       entry of the current term.
       A no-op shortens the wait, but does not replace the rule. If the old entry and the no-op travel in
       different messages, the same problem occurs.

@@ -9,8 +9,8 @@ question:
   zh: "Quorum 不等于 majority，可以修改协议，实现偶数节点也能正常应对网络分区吗？"
   en: "A quorum need not be a majority: can a changed protocol let an even cluster survive a 2-2 split?"
   answer:
-    zh: "只能做到一半：选举要 E、复制要 R 个节点时，E+R>N 且 2E>N 就安全；这样有 leader 的那一半可以继续写，但没有哪一半能选出新 leader。"
-    en: "Only partly. Suppose that an election needs E nodes and replication needs R. This is safe if E+R>N and 2E>N. The half that has the leader can then keep writing, but neither half can elect a new leader."
+    zh: "改用灵活的 quorum 后，偶数集群在 2-2 分区时可以继续写，但前提是 leader 还在。选举要 E、复制要 R 个节点时，E+R>N 且 2E>N 就安全；这样有 leader 的那一半可以继续写，但没有哪一半能选出新 leader。"
+    en: "With flexible quorums, an even cluster can keep writing during a 2-2 split, but only while it keeps its leader. Suppose that an election needs E nodes and replication needs R. This is safe if E+R>N and 2E>N. The half that has the leader can then keep writing, but neither half can elect a new leader."
   why:
     zh: |
       Flexible Paxos 只要求 E+R>N。Raft 还要求 2E>N，因为一个 term 里 leader 的唯一性来自两个选举多数

@@ -9,8 +9,8 @@ question:
   zh: "follower 可以直接采用 leader 消息里的 commitIndex 吗？"
   en: "May a follower simply adopt the commit index of a leader's message?"
   answer:
-    zh: "只能采用到“这条消息验证过的最后一条”为止。超出的部分可能是与 leader 不同的旧尾部，当作已提交就不安全。"
-    en: "Only up to the last entry that this message has verified. Later entries may be an old tail that differs from the leader's log. It is unsafe to treat them as committed."
+    zh: "follower 采用 leader 的 commitIndex 时，不能超过这条消息验证过的最后一条日志。超出的部分可能是与 leader 不同的旧尾部，当作已提交就不安全。"
+    en: "A follower may adopt the leader's commit index only up to the last entry that the leader's message has verified. Later entries may be an old tail that differs from the leader's log. It is unsafe to treat them as committed."
   why:
     zh: |
       论文写的是 min(leaderCommit, 最后一条新日志的 index)；用自己日志的末尾来取 min 是常见的错误。

@@ -9,8 +9,8 @@ question:
   zh: "分区之前得到的 read index，恢复之后可以用来回答新的读吗？"
   en: "May a read index that was obtained before a partition answer a read that arrives after it?"
   answer:
-    zh: "不可以。read index 要在这个读到达之后取得；用缓存的旧 index 会漏掉期间已确认的写。"
-    en: "No. The read index has to be obtained after the read arrived. A cached index misses the writes that were acknowledged in between."
+    zh: "用分区之前取得的 read index 回答之后到达的读是不安全的。read index 要在这个读到达之后取得；用缓存的旧 index 会漏掉期间已确认的写。"
+    en: "Answering a read with a read index from before a partition is unsafe. The read index has to be obtained after the read arrived. A cached index misses the writes that were acknowledged in between."
   why:
     zh: |
       一次确认可以服务它开始之前到达的所有读，但不能服务之后到达的。

@@ -9,8 +9,8 @@ question:
   zh: "从节点能否处理读请求？"
   en: "Can a follower serve reads?"
   answer:
-    zh: "能：向 leader 要一个经过确认的 read index，等自己应用到那里再回答。直接读本地则会读到旧值，没有故障也会。"
-    en: "Yes. The follower asks the leader for a read index that the leader has confirmed. It waits until it has applied up to that index, and then answers. A local read without these steps returns stale values, even without any fault."
+    zh: "follower 直接读本地副本是不安全的，没有故障也会读到旧值。用 ReadIndex 的 follower 读是安全的：向 leader 要一个经过确认的 read index，等自己应用到那里再回答。"
+    en: "Reading from a follower's local copy is unsafe: it returns stale values, even without any fault. A follower read with ReadIndex is safe. The follower asks the leader for a read index that the leader has confirmed, waits until it has applied up to that index, and then answers."
   why:
     zh: |
       leader 给出 read index 之前要确认自己仍是 leader，并且在本 term 提交过日志；否则 follower 得到的

@@ -9,8 +9,8 @@ question:
   zh: "多数节点永久丢失，强制用幸存者建立新集群，安全吗？"
   en: "A majority is lost for good and the survivor is forced into a new cluster: is that safe?"
   answer:
-    zh: "只有接受两点才行：只在丢失的节点上的已确认写可能没了；旧节点永远不再回来。旧节点回来就有两段历史，必须用新的集群标识把它挡住。"
-    en: "Only if you accept two things. First, writes that only the lost nodes acknowledged may be gone. Second, no old node may ever come back. A node that does come back brings a second history, so you need a new cluster id to refuse it."
+    zh: "强制让幸存节点组成新集群，只有接受两点才安全：只在丢失的节点上的已确认写可能没了；旧节点也绝不能再回来。旧节点回来就有两段历史，必须用新的集群标识把它挡住。"
+    en: "Forcing a survivor into a new cluster is safe only if you accept two things. First, writes that only the lost nodes acknowledged may be gone. Second, no old node may ever come back. A node that does come back brings a second history, so you need a new cluster id to refuse it."
   why:
     zh: |
       幸存者不知道自己是否有所有已提交的日志；几个幸存者中应选日志最新的那个。

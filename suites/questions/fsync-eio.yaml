@@ -9,8 +9,8 @@ question:
   zh: "fsync 返回 EIO 之后可以重试吗？"
   en: "May fsync be tried again after EIO?"
   answer:
-    zh: "不可以。Linux 可能已把写失败的脏页标为干净，第二次 fsync 成功，数据却不在盘上。应当停止进程，重启后按磁盘上的内容恢复。"
-    en: "No. Linux may have marked the failed pages as clean, so a second fsync succeeds without writing the data. Stop the process and recover from the data on disk."
+    zh: "fsync 返回 EIO 之后再重试是不安全的。Linux 可能已把写失败的脏页标为干净，第二次 fsync 成功，数据却不在盘上。应当停止进程，重启后按磁盘上的内容恢复。"
+    en: "Retrying fsync after EIO is unsafe. Linux may have marked the failed pages as clean, so a second fsync succeeds without writing the data. Stop the process and recover from the data on disk."
   why:
     zh: |
       重试成功后节点会确认一条并未落盘的日志；再掉电，这份副本就没了，而它可能正是提交所需的那份。

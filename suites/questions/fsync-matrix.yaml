@@ -8,8 +8,8 @@ question:
   zh: "解释一下 WAL，必须在事务前落盘吗？如果缓存的日志丢失了怎么办？"
   en: "Must the log be on disk before a write is acknowledged, and what if buffered records are lost?"
   answer:
-    zh: "必须在“这个节点的确认被计数”之前落盘：follower 在回复之前，leader 在把自己算进去之前。只在缓存里的，掉电就没了，承诺也就没了。"
-    en: "Yes, the log must be on disk before this node's acknowledgement counts. A follower must sync before it replies, and the leader before it counts itself. A power failure loses records that are only buffered, and that breaks the node's promise."
+    zh: "日志还没落盘就把节点的确认计入多数派是不安全的。落盘的时机是：follower 在回复之前，leader 在把自己算进去之前。只在缓存里的，掉电就没了，承诺也就没了。"
+    en: "Counting a node's acknowledgement before its log is on disk is unsafe. A follower must sync before it replies, and the leader before it counts itself. A power failure loses records that are only buffered, and that breaks the node's promise."
   why:
     zh: |
       kill -9 不丢页缓存，所以各种 fsync 设置都能通过；只有掉电才能区分。定期 fsync 或从不 fsync 在多

@@ -9,8 +9,8 @@ question:
   zh: "raft 幽灵复现的问题 + 解决方法"
   en: "What is the ghost write (a write that vanishes and comes back), and how is it avoided?"
   answer:
-    zh: "超时的写只留在旧 leader 上，被读为“不存在”，之后旧 leader 再次当选又出现。新 leader 上任先提交一条空日志再服务读，就不会发生；并且超时不能报告为失败。"
-    en: "A write times out and stays only on the old leader. Reads do not see it, but it appears when that node leads again. This cannot happen if a new leader commits an empty entry before it serves reads. Also, a timeout must not be reported as a failure."
+    zh: "幽灵复现是指：超时的写只留在旧 leader 上，被读为“不存在”，之后旧 leader 再次当选又出现。新 leader 上任先提交一条空日志再服务读，就不会发生；并且超时不能报告为失败。"
+    en: "A ghost write is a write that times out and stays only on the old leader. Reads do not see it, but it appears when that node leads again. This cannot happen if a new leader commits an empty entry before it serves reads. Also, a timeout must not be reported as a failure."
   why:
     zh: |
       没有得到确认的写可能在以后任何时刻生效，线性一致允许这样，条件是客户端被告知“未知”。若告诉它“失

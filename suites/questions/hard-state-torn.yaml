@@ -10,8 +10,8 @@ question:
   zh: "写 term 和 votedFor 的过程中崩溃会怎样？"
   en: "What if a node crashes while it writes its term and vote?"
   answer:
-    zh: "原子地写（写新的，fsync，再切换）就是要么旧要么新，都安全。原地覆盖可能留下半个 term 或没有选票，节点会投两次票或无法启动。"
-    en: "With an atomic write (write a new copy, fsync, switch), the node has either the old or the new state. Both are safe. Overwriting in place may leave half a term or no vote. The node then votes twice or cannot start."
+    zh: "只要 term 和选票是原子地写入的（写新的，fsync，再切换），写到一半崩溃就是安全的：留下的要么是旧状态，要么是新状态。原地覆盖可能留下半个 term 或没有选票，节点会投两次票或无法启动。"
+    en: "A crash while a node writes its term and vote is safe if that write is atomic (write a new copy, fsync, switch). The node then has either the old or the new state. Overwriting in place may leave half a term or no vote. The node then votes twice or cannot start."
   why:
     zh: |
       旧值是安全的，因为落盘之前没有发出过投票的回复。

@@ -9,8 +9,8 @@ question:
   zh: "raft 论文中 peer 启动的时候是 follower，可以是 candidate 吗？"
   en: "A server starts as follower in the paper; may it start as candidate?"
   answer:
-    zh: "可以，不破坏安全；但没有 PreVote 时，每个节点的启动都会赶走一个正常的 leader，冷启动时第一轮也多半平分。"
-    en: "Yes, this is safe. But without PreVote, every start of a node deposes a working leader. At a cold start, the first vote is also usually split."
+    zh: "节点以 candidate 身份启动是安全的；但没有 PreVote 时，每个节点的启动都会赶走一个正常的 leader，冷启动时第一轮也多半平分。"
+    en: "Starting a server as a candidate is safe. But without PreVote, every start of a node deposes a working leader. At a cold start, the first vote is also usually split."
   why:
     zh: |
       term 和 votedFor 已经持久化，所以以 candidate 启动只是立刻开始一次合法的选举。

@@ -8,7 +8,7 @@ question:
   zh: "为什么raft安全？raft 为啥能保证一致性"
   en: "Why is Raft safe, and does an implementation keep Raft's five properties under every kind of fault?"
   answer:
-    zh: "五条性质合起来：每个 term 一个 leader、leader 只追加、日志匹配、leader 完整、状态机安全。协议已被证明；程序要在故障下逐条检查。"
+    zh: "Raft 的安全性来自五条性质：每个 term 一个 leader、leader 只追加、日志匹配、leader 完整、状态机安全。协议已被证明；程序要在故障下逐条检查。"
     en: "Five properties together make Raft safe. They are one leader per term, leaders only append, log matching, leader completeness, and state machine safety. The protocol is proved. An implementation has to be checked for each property under faults."
   why:
     zh: |

@@ -9,8 +9,8 @@ question:
   zh: "被移除节点的地址分给了另一个集群的新节点，会怎样？"
   en: "The address of a removed node is given to a node of another cluster: what happens?"
   answer:
-    zh: "若只凭地址认节点，旧集群的消息会被它接受，两段历史混合。节点应按自己的唯一编号和集群标识来认，而不是地址。"
-    en: "If nodes are identified by address alone, the new node accepts messages from the old cluster, and the histories mix. Identify nodes by their own unique id and the cluster id, not by address."
+    zh: "若只凭地址认节点，把已移除节点的地址分给另一个集群的节点是不安全的：新节点会接受旧集群的消息，两段历史混合。节点应按自己的唯一编号和集群标识来认，而不是地址。"
+    en: "Reusing the address of a removed node in another cluster is unsafe if nodes are identified by address alone. The new node then accepts messages from the old cluster, and the histories mix. Identify nodes by their own unique id and the cluster id, not by address."
   why:
     zh: |
       容器和云环境里地址会很快被重用，这种情况并不少见。

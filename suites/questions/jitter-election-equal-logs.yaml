@@ -9,8 +9,8 @@ question:
   zh: "网络抖动造成follower发起leader选举，且该follower的Term比现有leader高，集群中所有结点的日志信息当前一致，这种情况下会选举成功吗？"
   en: "Jitter makes a follower start an election in a higher term while all logs are equal: does it succeed?"
   answer:
-    zh: "原版 Raft 中会成功：日志相等就可以投票，旧 leader 见到更大的 term 也会下台。有 PreVote 时选举根本不会发生；只有 stickiness 还不够：那个 follower 的拒绝带着更大的 term，leader 仍会下台。"
-    en: "Yes, in plain Raft. A candidate with an equal log gets votes, and the old leader steps down when it sees the larger term. With PreVote, there is no election at all. Stickiness alone is not enough, because the follower's rejections carry its larger term and the leader steps down."
+    zh: "在原版 Raft 中，各节点日志相同时，因网络抖动而超时的 follower 会赢得选举：日志相等就可以投票，旧 leader 见到更大的 term 也会下台。有 PreVote 时选举根本不会发生；只有 stickiness 还不够：那个 follower 的拒绝带着更大的 term，leader 仍会下台。"
+    en: "In plain Raft, a follower that times out because of jitter wins the election if all logs are equal. A candidate with an equal log gets votes, and the old leader steps down when it sees the larger term. With PreVote, there is no election at all. Stickiness alone is not enough, because the follower's rejections carry its larger term and the leader steps down."
   why:
     zh: |
       安全不受影响，只是换了一个同样合格的 leader，有一小段时间不能写。

@@ -9,8 +9,8 @@ question:
   zh: "joint consensus 的过程中 leader 崩溃了会怎样？"
   en: "What if the leader crashes in the middle of a joint membership change?"
   answer:
-    zh: "任何时刻都安全：新 leader 日志里有 C-old,new 或 C-new 就按它继续，没有就退回旧配置；不需要人工处理。"
-    en: "It is safe at every moment. A new leader that has C-old,new or C-new continues with that configuration. A new leader that has neither falls back to the old configuration. No operator is needed."
+    zh: "joint 成员变更期间，leader 在任何时刻崩溃都是安全的：新 leader 日志里有 C-old,new 或 C-new 就按它继续，没有就退回旧配置；不需要人工处理。"
+    en: "A crash of the leader is safe at every moment of a joint membership change. A new leader that has C-old,new or C-new continues with that configuration. A new leader that has neither falls back to the old configuration. No operator is needed."
   why:
     zh: |
       C-old,new 期间，提交和选举都要旧、新两个多数，所以不会有一方单独行动。

@@ -9,8 +9,8 @@ question:
   zh: "Raft 如何在 leader 变化的一瞬间也能保持一致性"
   en: "How does Raft stay consistent at the instant of a leader change?"
   answer:
-    zh: "三条规则合起来：选票使新 leader 的投票者不再接受旧 leader；当选者已有所有已提交的日志；它只通过自己 term 的日志提交更早的日志。"
-    en: "Three rules work together. Nodes that voted for the new leader refuse the old one from then on. The winner already has all committed entries. It commits older entries only through an entry of its own term."
+    zh: "换 leader 时的一致性由三条规则保证：选票使新 leader 的投票者不再接受旧 leader；当选者已有所有已提交的日志；它只通过自己 term 的日志提交更早的日志。"
+    en: "Three rules keep Raft consistent while the leader changes. Nodes that voted for the new leader refuse the old one from then on. The winner already has all committed entries. It commits older entries only through an entry of its own term."
   why:
     zh: |
       因此并没有一个需要精确切换的“瞬间”：新旧 leader 可以重叠，旧的凑不齐多数派，提交不了新的日志。

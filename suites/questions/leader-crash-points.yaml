@@ -9,19 +9,19 @@ question:
   zh: "Master在准备Commit某条Log的时候挂了，Raft如何保证一致性？"
   en: "The leader dies just as it is about to commit an entry: how is consistency kept?"
   answer:
-    zh: "已确认的写一定在多数派上，新 leader 必定有它。未确认的写结果未知：可能留下并被提交，也可能被覆盖；客户端用同一个序号重试即可。"
-    en: "An acknowledged write is on a majority, so the new leader has it. An unacknowledged write has an unknown outcome: it may survive and be committed, or it may be overwritten. The client retries it with the same sequence number."
+    zh: "leader 崩溃不会丢失已确认的写：这样的写一定在多数派上，新 leader 必定有它。未确认的写结果未知：可能留下并被提交，也可能被覆盖；客户端用同一个序号重试即可。"
+    en: "A crash of the leader loses no acknowledged write. Such a write is on a majority, so the new leader has it. An unacknowledged write has an unknown outcome: it may survive and be committed, or it may be overwritten. The client retries it with the same sequence number."
   why:
     zh: |
       提交是“多数派上有落盘的副本”这个事实，不取决于 leader 的内存里记着什么。leader 死在哪一步，只决
       定这个事实此时是否已经成立。
-      “未提交的数据会回滚”只是两种合法结果之一：只要当选的新 leader 有这条日志，它就会留下。
+      未提交的日志不一定会回滚：只要当选的新 leader 有这条日志，它就会留下。
       leader 等的是多数派，不是所有 follower，也不阻塞。应用之后、回复之前崩溃时，重试要靠会话去重才不
       会执行两次。
     en: |
       "Committed" means that a majority has durable copies. It does not depend on the leader's memory. The
       point of the crash only decides whether those copies exist already.
-      "Uncommitted data is rolled back" is only one of two legal outcomes. If the new leader has the entry,
+      An uncommitted entry is not always rolled back. If the new leader has the entry,
       the entry stays.
       The leader waits for a majority, not for all followers, and it does not block. It may crash after it
       applies the entry and before it answers. Then sessions deduplicate the retry, so the write is not

@@ -10,8 +10,8 @@ question:
   zh: "那如果leader磁盘坏了，又收到另一个follower的OK，但是这个follower还没有成功apply，怎么办？"
   en: "The leader's disk breaks after a follower's OK has arrived, and that follower has not applied yet: what now?"
   answer:
-    zh: "apply 与此无关，提交看的是“落盘”的份数。三个节点里 leader 自己没落盘，只有一个 follower 落盘，就还没有多数，不能确认；另一个 follower 也落盘后才可以。这样的 leader 会不会被换掉取决于实现：它得停止心跳或者退出。etcd 会这样做，于是发生切换。"
-    en: "Applying does not matter, because a commit counts durable copies. With three nodes, one durable copy on a follower is not yet a majority if the leader's copy is not durable. The write cannot be acknowledged until the second follower has a durable copy too. Whether such a leader is replaced depends on the implementation: it must stop its heartbeats or exit. etcd does, and fails over."
+    zh: "leader 的磁盘损坏时，写入能否提交只看有几份已经落盘，与是否 apply 无关。三个节点里 leader 自己没落盘，只有一个 follower 落盘，就还没有多数，不能确认；另一个 follower 也落盘后才可以。这样的 leader 会不会被换掉取决于实现：它得停止心跳或者退出。etcd 会这样做，于是发生切换。"
+    en: "When the leader's disk breaks, a write is committed only if a majority has durable copies, whether or not they have applied it. With three nodes, one durable copy on a follower is not yet a majority if the leader's copy is not durable. The write cannot be acknowledged until the second follower has a durable copy too. Whether such a leader is replaced depends on the implementation: it must stop its heartbeats or exit. etcd does, and fails over."
   why:
     zh: |
       leader 可以在自己落盘之前发送，也可以不靠自己的磁盘而靠两个 follower 提交，但不能把只在内存里的

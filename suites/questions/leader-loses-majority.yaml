@@ -9,8 +9,8 @@ question:
   zh: "主节点一直收不到大部分从节点的心跳回复会怎样。"
   en: "What happens if the leader never gets heartbeat replies from most followers?"
   answer:
-    zh: "论文里它会一直以为自己是 leader，但什么也提交不了；加上 CheckQuorum，一个选举超时内没有多数派回应就下台，客户端可以换地方。"
-    en: "In the paper, it keeps believing that it is the leader, but it commits nothing. With CheckQuorum, it steps down after an election timeout without replies from a majority. Its clients then move to another node."
+    zh: "按照 Raft 论文，收不到多数派回应的 leader 会一直以为自己是 leader，但什么也提交不了；加上 CheckQuorum，一个选举超时内没有多数派回应就下台，客户端可以换地方。"
+    en: "In the Raft paper, a leader that gets no replies from a majority keeps believing that it leads, but it commits nothing. With CheckQuorum, it steps down after an election timeout without replies from a majority. Its clients then move to another node."
   why:
     zh: |
       这是为了客户端的活性，不是为了安全：没有它，固定连着旧 leader 的写会一直挂到网络恢复，结果未知。

@@ -10,8 +10,8 @@ question:
   zh: "为什么你们可以并发日志？为什么并发日志性能会好？"
   en: "Why may a leader write its log in parallel with sending it, and why is that faster?"
   answer:
-    zh: "因为 leader 的副本只是多数派中的一票，不比别人的特殊；只要落盘之后才算自己，就可以先发。两段等待重叠，延迟接近其中较大的，而不是相加。"
-    en: "The leader's copy counts as one vote, like any other copy. So the leader may send first, as long as it counts its own copy only when that copy is durable. The two waits then overlap, and the latency is close to the longer wait instead of their sum."
+    zh: "leader 可以一边写盘一边发送日志，只要落盘之后才把自己算进多数派。它的副本只是多数派中的一票，不比别人的特殊。两段等待重叠，延迟接近其中较大的，而不是相加。"
+    en: "A leader may write its log in parallel with sending it, as long as it counts its own copy only when that copy is durable. That copy counts as one vote, like any other. The two waits then overlap, and the latency is close to the longer wait instead of their sum."
   why:
     zh: |
       另一半收益来自组提交：等待同一次 fsync 的许多写一起落盘，吞吐成倍增加。

@@ -9,8 +9,8 @@ question:
   zh: "给节点设优先级让某个节点当 leader，会影响安全或可用性吗？"
   en: "Do priorities that prefer one node as leader affect safety or availability?"
   answer:
-    zh: "不影响安全，投票规则不变。若别的节点一味等待优先的那个，而它日志落后赢不了，就会停住；应当只是多等一会，再自己参选。"
-    en: "Priorities do not affect safety, because the voting rules stay the same. But the cluster stalls if the others wait forever for a preferred node whose log is behind. They should wait only a little longer and then campaign."
+    zh: "选举优先级不影响安全性，因为投票规则不变。若别的节点一味等待优先的那个，而它日志落后赢不了，就会停住；应当只是多等一会，再自己参选。"
+    en: "Election priorities do not affect safety, because the voting rules stay the same. But the cluster stalls if the others wait forever for a preferred node whose log is behind. They should wait only a little longer and then campaign."
   why:
     zh: |
       更稳妥的是先正常选出 leader，再由它把领导权转移给优先的、已经追上的节点。

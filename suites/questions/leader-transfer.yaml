@@ -9,8 +9,8 @@ question:
   zh: "主动转移 leader 安全吗，要停多久？"
   en: "Is handing leadership over safe, and how long is the outage?"
   answer:
-    zh: "安全，因为目标仍要经过正常选举。先让目标追上、暂停接受新写，再发 TimeoutNow，服务中断约一次往返；盲目转给落后的节点会白选一次。"
-    en: "It is safe, because the target still has to win an ordinary election. The leader lets the target catch up, makes new writes wait, and sends TimeoutNow. The outage is then about one round trip. A blind transfer to a lagging node wastes an election."
+    zh: "转移 leader 是安全的，因为目标仍要经过正常选举。先让目标追上、暂停接受新写，再发 TimeoutNow，服务中断约一次往返；盲目转给落后的节点会白选一次。"
+    en: "Transferring leadership is safe, because the target still has to win an ordinary election. The leader lets the target catch up, makes new writes wait, and sends TimeoutNow. The outage is then about one round trip. A blind transfer to a lagging node wastes an election."
   why:
     zh: |
       目标失联时要有超时：到时放弃转移，继续接受写。

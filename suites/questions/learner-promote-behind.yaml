@@ -8,8 +8,8 @@ question:
   zh: "learner 还没追上就强行提升会怎样？"
   en: "What if a learner is promoted by force before it has caught up?"
   answer:
-    zh: "安全，但可用性下降：它计入多数却帮不上忙，再坏一个旧节点就停写，直到它追上。"
-    en: "It is safe, but it costs availability. The node counts as a voter but cannot help to commit. If one more old node is down, writes stop until the new node has caught up."
+    zh: "learner 还没追上就提升它是安全的，但可用性下降：它计入多数却帮不上忙，再坏一个旧节点就停写，直到它追上。"
+    en: "Promoting a learner before it has caught up is safe, but it costs availability. The node counts as a voter but cannot help to commit. If one more old node is down, writes stop until the new node has caught up."
   why:
     zh: |
       这与直接把空节点加成投票成员是同一种情况。

@@ -18,7 +18,7 @@ question:
       人。
       leader 的钟变慢或 follower 的钟变快、墙上时钟被往回拨、虚拟机挂起时停走的时钟，都会让租约“不结
       束”。要用挂起时也走的单调时钟（boottime）。
-      “lease 保证一个时刻最多一个 leader”不准确：它只让 leader 在租约内能安全地本地读，并且依赖时钟。
+      lease 只是让 leader 在租约内能安全地本地读，并且依赖时钟。
       每次读都要在到达之后检查租约。
     en: |
       The lease starts at the moment when the heartbeat was sent. It lasts for the minimum election timeout
@@ -26,7 +26,7 @@ question:
       Several clock faults keep a lease from expiring in time. The leader's clock may be slow, or the
       followers' clocks may be fast. A wall clock may be set back, or a clock may stop while the machine is
       suspended. Use a monotonic clock that keeps counting during suspension (boottime).
-      "A lease makes sure that there is one leader at any moment" is not exact. A lease lets the leader read
+      A lease lets the leader read
       locally, and it depends on clocks. The leader checks the lease for each read, after the read has
       arrived.
   sources: ["thesis 6.4.1"]

@@ -10,8 +10,8 @@ question:
   zh: "Raft里面的lease机制是什么，有什么作用，只靠时钟就够了吗？"
   en: "Is a lease safe with perfect clocks alone?"
   answer:
-    zh: "不够。还要求投票者在听到心跳后的最小选举超时内不投票（stickiness）；重启的投票者忘了心跳，也要先等这么久；转移 leader 前要先放弃租约。"
-    en: "No. Voters must also refuse to vote for a minimum election timeout after a heartbeat (stickiness). A restarted voter has forgotten the heartbeat, so it must first wait that long. A leader must give up its lease before it hands over."
+    zh: "仅靠准确的时钟不足以保证租约读的安全。还要求投票者在听到心跳后的最小选举超时内不投票（stickiness）；重启的投票者忘了心跳，也要先等这么久；转移 leader 前要先放弃租约。"
+    en: "Perfect clocks alone do not make lease reads safe. Voters must also refuse to vote for a minimum election timeout after a heartbeat (stickiness). A restarted voter has forgotten the heartbeat, so it must first wait that long. A leader must give up its lease before it hands over."
   why:
     zh: |
       原版 Raft 的 follower 一见到更大的 term 就投票，即使刚刚回应过心跳。于是新 leader 可以在旧租约之

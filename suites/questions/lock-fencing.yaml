@@ -9,8 +9,8 @@ question:
   zh: "分布式锁带超时：持有者停顿过久，锁已经给了别人，它醒来后再写，安全吗？"
   en: "A lock expires after a while. Its holder pauses for longer than that, another client takes the lock, and then the first one writes. Is that safe?"
   answer:
-    zh: "不安全，旧持有者的写会盖掉新持有者的。写的时候带上取锁时得到的令牌，由存储在写入的那一刻比较，才安全；写之前先查一次锁没有用。"
-    en: "No, the late write overwrites the write of the new holder. It is safe only if the write carries the token that came with the lock. The store must compare that token at the point where the write takes effect. Checking the lock before the write does not help."
+    zh: "带过期时间的锁不配合 fencing 就不安全，停顿过的旧持有者会盖掉新持有者的写。写的时候带上取锁时得到的令牌，由存储在写入的那一刻比较，才安全；写之前先查一次锁没有用。"
+    en: "A lock that expires is unsafe without fencing, because a holder that was paused can overwrite the write of the new holder. To be safe, each write must carry the token that came with the lock. The store must compare that token at the point where the write takes effect. Checking the lock before the write does not help."
   why:
     zh: |
       持有者无法知道锁还在不在：看完时钟或查完锁，到写请求到达之间，进程可能停顿任意久（垃圾回收、换页、虚拟

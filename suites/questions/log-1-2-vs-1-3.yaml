@@ -9,8 +9,8 @@ question:
   zh: "一号节点是1 2，二号节点是1，三号节点是1 3。三号节点挂了，一号节点成为了leader，是否能够把一号节点的log同步到二和三"
   en: "Logs (as terms) n1=[1,2], n2=[1], n3=[1,3]; n3 dies and n1 leads: can n1's log be replicated to n2 and n3?"
   answer:
-    zh: "可以马上复制，但 term 2 的那条要和 n1 新 term 的一条日志一起才算提交。之后 n3 回来，它的 term 3 日志从未提交，被覆盖。"
-    en: "Yes, it can be replicated at once. But the entry of term 2 is committed only together with an entry of n1's new term. When n3 returns after that, its entry of term 3 is overwritten. That entry was never committed."
+    zh: "日志为 n1=[1,2]、n2=[1]、n3=[1,3] 时，当上 leader 的 n1 可以马上复制自己的日志，但 term 2 的那条要和 n1 新 term 的一条日志一起才算提交。之后 n3 回来，它的 term 3 日志从未提交，被覆盖。"
+    en: "With the logs n1=[1,2], n2=[1] and n3=[1,3], a leader n1 can replicate its log at once. But the entry of term 2 is committed only together with an entry of n1's new term. When n3 returns after that, its entry of term 3 is overwritten. That entry was never committed."
   why:
     zh: |
       n1 要用比 3 更大的 term 当选：n2 在 term 3 已经投过票给 n3。

@@ -10,8 +10,8 @@ question:
   zh: "日志不持久化会怎样？"
   en: "What if the log is not persisted?"
   answer:
-    zh: "重启就丢掉它确认过的日志。多个节点一起重启，已确认的写直接丢失；只有一个重启，也可能在特定的时序下丢失。"
-    en: "A restart loses entries that the node has acknowledged. If several nodes restart together, acknowledged writes are lost. With the wrong order of events, even one restart can be enough."
+    zh: "日志不持久化是不安全的，节点一重启就丢掉它确认过的日志。多个节点一起重启，已确认的写直接丢失；只有一个重启，也可能在特定的时序下丢失。"
+    en: "Keeping the log only in memory is unsafe, because a restart loses entries that the node has acknowledged. If several nodes restart together, acknowledged writes are lost. With the wrong order of events, even one restart can be enough."
   why:
     zh: |
       逐个重启、每次都等追上，看起来没有问题，是因为其他节点还有数据，这是运气，不是保证。

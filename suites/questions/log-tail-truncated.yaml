@@ -8,8 +8,8 @@ question:
   zh: "假设崩溃期间 Follower 的日志被截断（truncated）了，日志丢失了最后的一些记录。该 Follower 重新加入集群是否安全？"
   en: "A follower restarts with the tail of its log lost: may it rejoin?"
   answer:
-    zh: "一般不安全：它确认过的日志可能已计入提交的多数派，丢失后一个没有这条日志的多数派可以选出 leader 并覆盖它。丢的是从未确认过的日志则安全。"
-    en: "In general, no. An entry that the follower acknowledged may have counted towards a commit. Without that copy, a majority that lacks the entry can elect a leader and overwrite the entry. Rejoining is safe if the follower never acknowledged the lost entries."
+    zh: "让丢了日志尾部的 follower 重新加入，一般是不安全的：它确认过的日志可能已计入提交的多数派，丢失后一个没有这条日志的多数派可以选出 leader 并覆盖它。丢的是从未确认过的日志则安全。"
+    en: "Letting a follower rejoin after it has lost the tail of its log is unsafe in general. An entry that the follower acknowledged may have counted towards a commit. Without that copy, a majority that lacks the entry can elect a leader and overwrite the entry. Rejoining is safe if the follower never acknowledged the lost entries."
   why:
     zh: |
       确认就是承诺。判断标准是：剩下仍持有这条日志的节点，是否还和每个选举多数派相交（至少 n−E+1 个，E

@@ -9,8 +9,8 @@ question:
   zh: "如果 Raft 集群超过半数节点挂了会怎么样"
   en: "What if more than half of the nodes are down?"
   answer:
-    zh: "不能写，也不能做线性一致的读；但不丢数据，多数节点回来后继续。允许旧值的本地读还能回答。前提是等多数派确认；异步复制的主节点可以独自继续。"
-    en: "The cluster serves no writes and no linearizable reads. But nothing is lost, and it continues when a majority is back. Local reads still get answers, which may be stale. This depends on waiting for a majority. A primary that replicates asynchronously can go on alone."
+    zh: "超过半数的节点宕机时，集群不能写，也不能做线性一致的读；但不丢数据，多数节点回来后继续。允许旧值的本地读还能回答。前提是等多数派确认；异步复制的主节点可以独自继续。"
+    en: "While more than half of its nodes are down, a cluster serves no writes and no linearizable reads. But nothing is lost, and it continues when a majority is back. Local reads still get answers, which may be stale. This depends on waiting for a majority. A primary that replicates asynchronously can go on alone."
   why:
     zh: |
       这就是 CAP 里的 C 而不是 A：没有多数派就无法保证决定不被别的节点推翻。

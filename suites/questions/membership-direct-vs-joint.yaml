@@ -10,8 +10,8 @@ question:
   zh: "成员变更为什么不能直接从旧配置切到新配置？联合共识流程"
   en: "Why may a cluster not switch directly from the old configuration to the new one?"
   answer:
-    zh: "各节点切换的时刻不同，旧配置的多数和新配置的多数可以不相交，于是两边各自提交。joint consensus 期间选举和提交都要两个多数，就不会。"
-    en: "Nodes switch at different moments. A majority of the old configuration and a majority of the new one may not overlap, so both can commit. During joint consensus, elections and commits need both majorities."
+    zh: "不用 joint consensus 就一步变更多个成员是不安全的。各节点切换的时刻不同，旧配置的多数和新配置的多数可以不相交，于是两边各自提交。joint consensus 期间选举和提交都要两个多数，就不会。"
+    en: "Changing several members in one step is unsafe without joint consensus. Nodes switch at different moments. A majority of the old configuration and a majority of the new one may not overlap, so both can commit. During joint consensus, elections and commits need both majorities."
   why:
     zh: |
       3 个变 5 个：新配置里的 3 个和旧配置里的 2 个可以没有共同节点。不相交的是两个“多数派”，两组成员

@@ -8,8 +8,8 @@ question:
   zh: "发生网络故障时raft协议如何工作的"
   en: "How does Raft work when messages are lost, duplicated, delayed and reordered?"
   answer:
-    zh: "照常安全，只是变慢：请求可以重复执行，丢失的会重发，带着旧 term 的消息和回复被忽略。"
-    en: "Raft stays safe and gets slower. Requests can be repeated without harm, and lost requests are sent again. Messages and replies from old terms are ignored."
+    zh: "消息丢失、重复、延迟或乱序时，Raft 仍然安全，只是变慢：请求可以重复执行，丢失的会重发，带着旧 term 的消息和回复被忽略。"
+    en: "Raft stays safe when messages are lost, duplicated, delayed or reordered, and only gets slower. Requests can be repeated without harm, and lost requests are sent again. Messages and replies from old terms are ignored."
   why:
     zh: |
       每条消息自带 term 和位置，接收者不需要依赖到达的顺序。旧的选票不算进新的选举，旧的成功回复不推进

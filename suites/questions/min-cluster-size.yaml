@@ -9,7 +9,7 @@ question:
   zh: "raft算法要求的最少节点数"
   en: "What is the minimum number of nodes for Raft?"
   answer:
-    zh: "一个节点就能运行（持久，但不能容忍失效）；要容忍一个失效至少需要 3 个。2 个节点比 1 个更不可用。"
+    zh: "Raft 只有一个节点也能运行（持久，但不能容忍失效）；要容忍一个失效至少需要 3 个。2 个节点比 1 个更不可用。"
     en: "Raft runs with one node, which is durable but tolerates no failure. You need at least 3 nodes to tolerate one failure. Two nodes are less available than one."
   why:
     zh: |

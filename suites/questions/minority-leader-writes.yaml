@@ -9,11 +9,11 @@ question:
   zh: "网络分区下数据一致性怎么解决"
   en: "How is data kept consistent under a partition, and what becomes of the minority leader's writes?"
   answer:
-    zh: "只有多数派一侧能提交。少数派 leader 的写得不到确认；恢复后它变成 follower，冲突的未提交尾部被新 leader 的日志覆盖。前提是等多数派确认。异步复制的存储（如 Valkey）会确认这些写，然后丢掉它们。"
-    en: "Only the side with a majority commits. Writes at the minority leader are not acknowledged. After the partition heals, that leader becomes a follower. The new leader's log overwrites its conflicting uncommitted tail. This depends on waiting for a majority. A store that replicates asynchronously, such as Valkey, acknowledges those writes and loses them."
+    zh: "网络分区时，只有多数派一侧能提交。少数派 leader 的写得不到确认；恢复后它变成 follower，冲突的未提交尾部被新 leader 的日志覆盖。前提是等多数派确认。异步复制的存储（如 Valkey）会确认这些写，然后丢掉它们。"
+    en: "During a partition, only the side with a majority commits. Writes at the minority leader are not acknowledged. After the partition heals, that leader becomes a follower. The new leader's log overwrites its conflicting uncommitted tail. This depends on waiting for a majority. A store that replicates asynchronously, such as Valkey, acknowledges those writes and loses them."
   why:
     zh: |
-      规则不是“旧 leader 做过的都回滚”：它在分区之前已提交的一定保留；未提交但新 leader 恰好也有的，会
+      旧 leader 写下的日志不会全部回滚：它在分区之前已提交的一定保留；未提交但新 leader 恰好也有的，会
       留下并被提交。
       所以客户端在旧 leader 上超时的写，结果是未知，不是失败。
     en: |

@@ -8,8 +8,8 @@ question:
   zh: "只有一个节点不 fsync，可以容忍吗？"
   en: "Is one node that never syncs tolerable?"
   answer:
-    zh: "不可以。它的确认和别人的一样被计数；若它正好凑成多数又掉电，而另一份副本暂时够不到，已确认的写就丢了。"
-    en: "No. Its acknowledgement counts like any other. Suppose that it completes a majority and then loses power. If the other copy is unreachable for a moment, an acknowledged write is lost."
+    zh: "哪怕只有一个节点从不 fsync，集群也是不安全的。它的确认和别人的一样被计数；若它正好凑成多数又掉电，而另一份副本暂时够不到，已确认的写就丢了。"
+    en: "Even one node that never syncs makes a cluster unsafe. Its acknowledgement counts like any other. Suppose that it completes a majority and then loses power. If the other copy is unreachable for a moment, an acknowledged write is lost."
   why:
     zh: |
       多数派的算术没有给“不太可靠的一票”留余地：容忍 f 个失效指的是停止，不是忘记。

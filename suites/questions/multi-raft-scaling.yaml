@@ -9,8 +9,8 @@ question:
   en: "How do several Raft groups spread leaders and load?"
   zh: "multi-Raft 怎样分散 leader 和负载？"
   answer:
-    en: "Each shard has its own group and its own leader. A scheduler moves leaders so that every machine has its share. The groups on one machine share syncs and heartbeats. One hot key still has only one leader."
-    zh: "每个分片有自己的 Raft 组和 leader，由调度器把 leader 均匀分到各台机器。同一台机器上的组共用 fsync 和心跳；一个热点 key 仍然只有一个 leader。"
+    en: "With several Raft groups, each shard has its own group and its own leader. A scheduler moves leaders so that every machine has its share. The groups on one machine share syncs and heartbeats. One hot key still has only one leader."
+    zh: "使用 Multi-Raft 时，每个分片有自己的 Raft 组和 leader，由调度器把 leader 均匀分到各台机器。同一台机器上的组共用 fsync 和心跳；一个热点 key 仍然只有一个 leader。"
   why:
     en: |
       Hash sharding spreads keys evenly, but a scan must then ask every group. Range sharding keeps

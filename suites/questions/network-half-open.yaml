@@ -9,8 +9,8 @@ question:
   zh: "连接半开（对端消失而没有 RST）会怎样？"
   en: "What do half-open connections do (the peer is gone without a reset)?"
   answer:
-    zh: "安全。有应用层心跳和写的期限就能发现并重连；若发送会阻塞，发往一个节点的写可能卡住发往其他节点的。在发现之前，旧 leader 会不会返回旧值取决于实现，NATS 就可能会。"
-    en: "They are safe. The program's own heartbeats and deadlines detect them, and it reconnects. If sending can block, a write to one peer can hold up the writes to other peers. Until then, it depends on the implementation whether an old leader returns stale values. That of NATS can."
+    zh: "半开连接不会危及日志的安全。有应用层心跳和写的期限就能发现并重连；若发送会阻塞，发往一个节点的写可能卡住发往其他节点的。在发现之前，旧 leader 会不会返回旧值取决于实现，NATS 就可能会。"
+    en: "Half-open connections do not endanger the log. The program's own heartbeats and deadlines detect them, and it reconnects. If sending can block, a write to one peer can hold up the writes to other peers. Until then, it depends on the implementation whether an old leader returns stale values. That of NATS can."
   why:
     zh: |
       TCP 自己可能要等十几分钟才报错，不能依赖它。

@@ -8,8 +8,8 @@ question:
   zh: "假设硬件或软件错误破坏了 Leader 为某个特定 Follower 存储的 nextIndex 值。这是否会影响系统的安全？"
   en: "A hardware or software error corrupts the nextIndex that a leader stores for a follower: is safety affected?"
   answer:
-    zh: "不影响。nextIndex 只是猜测，follower 的一致性检查会验证它：太大就被拒绝后回退，太小只是重复发送。"
-    en: "No. nextIndex is only a guess, and the follower's consistency check verifies it. If it is too large, the follower refuses and the leader goes back. If it is too small, the leader only sends entries again."
+    zh: "nextIndex 损坏不影响安全性。nextIndex 只是猜测，follower 的一致性检查会验证它：太大就被拒绝后回退，太小只是重复发送。"
+    en: "A corrupted nextIndex does not affect safety. nextIndex is only a guess, and the follower's consistency check verifies it. If it is too large, the follower refuses and the leader goes back. If it is too small, the leader only sends entries again."
   why:
     zh: |
       这个“不影响”依赖两件事：follower 只在发现冲突时截断，重复的旧日志不会删掉后面已确认的；

@@ -10,8 +10,8 @@ question:
   zh: "宕机节点重新加入集群后发生什么？"
   en: "What happens when a dead node comes back?"
   answer:
-    zh: "它以 follower 启动，带着磁盘上的 term、选票和日志；leader 找到日志一致的位置，补上缺的日志，太旧就发快照。"
-    en: "It starts as a follower, with the term, vote and log from its disk. The leader finds where the logs match and sends the missing entries. If the leader no longer has them, it sends a snapshot."
+    zh: "宕机的节点恢复后以 follower 启动，带着磁盘上的 term、选票和日志；leader 找到日志一致的位置，补上缺的日志，太旧就发快照。"
+    en: "A dead node that comes back starts as a follower, with the term, vote and log from its disk. The leader finds where the logs match and sends the missing entries. If the leader no longer has them, it sends a snapshot."
   why:
     zh: |
       重启的节点 term 是旧的，不会干扰集群；被隔离但一直运行的节点 term 已经增大，没有 PreVote 会引发

@@ -8,8 +8,8 @@ question:
   zh: "应用日志时用到本地时间、随机数或 map 的遍历顺序，会怎样？"
   en: "What if applying an entry uses local time, random numbers or the order of a map?"
   answer:
-    zh: "副本的状态会不同，尽管日志完全相同；换 leader 后客户端就看到不一致的值。这些输入必须在提出命令时定下并写进日志。"
-    en: "The replicas differ although their logs are equal. Clients see the difference after a leader change. Choose such inputs when the command is proposed, and write them into the log."
+    zh: "应用日志时依赖本地时间、随机数或 map 的遍历顺序是不安全的：副本的状态会不同，尽管日志完全相同；换 leader 后客户端就看到不一致的值。这些输入必须在提出命令时定下并写进日志。"
+    en: "Using local time, random numbers or the order of a map to apply an entry is unsafe. The replicas then differ although their logs are equal. Clients see the difference after a leader change. Choose such inputs when the command is proposed, and write them into the log."
   why:
     zh: |
       状态机复制的前提就是确定性：同样的起点、同样的命令、同样的结果。

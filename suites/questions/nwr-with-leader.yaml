@@ -9,8 +9,8 @@ question:
   en: "If quorum reads and writes also get a leader that is written first, what goes wrong?"
   zh: "如果 Quorum 读写也设置一个 leader 并且先写 leader，会有什么问题？"
   answer:
-    en: "The leader has a write before any quorum has it. So a client can read a value that is later lost with that leader. To fix this you need a commit point, terms and an election restriction. The result is Raft."
-    zh: "leader 先于 quorum 拿到写，客户端可能读到一个随 leader 宕机而丢失的值。要修好就得加上提交点、任期和选举限制，那就是 Raft。"
+    en: "Quorum reads and writes with a leader that is written first are unsafe. The leader has a write before any quorum has it. So a client can read a value that is later lost with that leader. To fix this you need a commit point, terms and an election restriction. The result is Raft."
+    zh: "给 quorum 读写加一个先写的 leader 是不安全的：leader 先于 quorum 拿到写，客户端可能读到一个随 leader 宕机而丢失的值。要修好就得加上提交点、任期和选举限制，那就是 Raft。"
   why:
     en: |
       Confirmed reads correspond to Raft's commit point. Recovery from a majority does the work of the

@@ -10,8 +10,8 @@ question:
   zh: "选出新的 Leader 之后，老的 Leader 是否有可能执行一个成功 AppendEntries RPC，从而完成在选举开始前收到的旧日志记录的提交？这会带来问题吗？"
   en: "After a new leader was elected, can the old one still complete the commit of an entry that it received before the election, and is that a problem?"
   answer:
-    zh: "可能：通过一个还没有听到新 term 的节点（或一个在途的确认）。这没有问题，只有新 leader 也有这条日志时才会发生，它会被保留。"
-    en: "Yes, it can, through a server that has not heard of the new term, or through an acknowledgement that is still in flight. This is not a problem. It happens only if the new leader has the entry too, and the new leader keeps it."
+    zh: "新 leader 当选之后，旧 leader 仍可能提交它之前收到的日志：通过一个还没有听到新 term 的节点（或一个在途的确认）。这没有问题，只有新 leader 也有这条日志时才会发生，它会被保留。"
+    en: "An old leader can still commit an entry that it received before its successor was elected. It does so through a server that has not heard of the new term, or through an acknowledgement that is still in flight. This is not a problem. It happens only if the new leader has the entry too, and the new leader keeps it."
   why:
     zh: |
       凑成多数的那些节点里，总有一个投票给了新 leader。它若先确认日志后投票，投票时就已经有这条日志，

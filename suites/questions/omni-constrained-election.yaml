@@ -9,8 +9,8 @@ question:
   zh: "唯一连着多数派的节点日志不够新，还能选出 leader 吗？"
   en: "The only node that reaches a majority has a log that is not new enough: can a leader be elected?"
   answer:
-    zh: "不能，任何 Raft 变体都停住，直到链路恢复：连得上的不能赢，能赢的连不上。安全不受影响。这是 Raft 的真实局限。"
-    en: "No, every variant of Raft stalls until the links heal. The node that has the links is not allowed to win, and the nodes that are allowed to win lack the links. The cluster stays safe. This is a real limit of Raft."
+    zh: "唯一连得上多数派的节点日志不够新时，集群选不出 leader。任何 Raft 变体都停住，直到链路恢复：连得上的不能赢，能赢的连不上。安全不受影响。这是 Raft 的真实局限。"
+    en: "If the only node that reaches a majority has an outdated log, every variant of Raft stalls until the links heal. The node that has the links is not allowed to win, and the nodes that are allowed to win lack the links. The cluster stays safe. This is a real limit of Raft."
   why:
     zh: |
       选举限制要求当选者的日志不旧于投票者；A 连着 B、D、E，但 B、D 有更新的日志，不会投给 A；B 和 D

@@ -8,8 +8,8 @@ question:
   zh: "5 个节点都只连着 A，而 leader 是 C，能恢复吗？"
   en: "All nodes are connected only to A while C leads: does the cluster recover?"
   answer:
-    zh: "PreVote 加 CheckQuorum 能：C 没有多数派而下台，A 随后当选。只有 PreVote 会停住，因为 A 仍听得到 C；原版 Raft 经过一些反复也能恢复。"
-    en: "Yes, with PreVote and CheckQuorum: C has no majority and steps down, and then A wins. With PreVote alone the cluster stalls, because A keeps hearing C. Plain Raft recovers after some churn."
+    zh: "所有节点都只连着 A 而 leader 是 C 时，PreVote 加 CheckQuorum 能让集群恢复：C 没有多数派而下台，A 随后当选。只有 PreVote 会停住，因为 A 仍听得到 C；原版 Raft 经过一些反复也能恢复。"
+    en: "If all nodes are connected only to A while C leads, the cluster recovers with PreVote and CheckQuorum. C has no majority and steps down, and then A wins. With PreVote alone the cluster stalls, because A keeps hearing C. Plain Raft recovers after some churn."
   why:
     zh: |
       只有 A 能凑成多数，所以只有它能领导。它要参选，就必须先不再听到 C。

@@ -9,18 +9,18 @@ question:
   zh: "raft怎么保证只有一个leader"
   en: "How does Raft guarantee a single leader?"
   answer:
-    zh: "每个 term 最多一个：每个节点一个 term 只投一票并先落盘，当选要多数票。但同一时刻可以有几个不同 term 的 leader，只有最新 term 的能提交新日志。"
+    zh: "Raft 保证每个 term 最多有一个 leader：每个节点一个 term 只投一票并先落盘，当选要多数票。但同一时刻可以有几个不同 term 的 leader，只有最新 term 的能提交新日志。"
     en: "Raft guarantees at most one leader per term. A node votes once in a term and makes the vote durable first, and a candidate needs a majority to win. Leaders of several terms may still exist at the same moment. Only the newest one can commit new entries."
   why:
     zh: |
       两个多数派必有共同的投票者，而它在一个 term 里只有一票。选票只放在内存里时，重启后就可能再投一
       次。
-      “任意时刻最多只有一个 leader”是错的：被隔离的旧 leader 并不知道自己被取代。它的写不会被提交，但
+      被隔离的旧 leader 并不知道自己被取代。它的写不会被提交，但
       没有确认过的本地读会是旧值。
     en: |
       Any two majorities share a voter, and that voter has one vote in a term. If votes are kept only in
       memory, a restarted node may vote again.
-      "At most one leader at any moment" is wrong. An old leader that was cut off does not know about its
+      An old leader that was cut off does not know about its
       successor. Its writes do not commit, but its local reads are stale.
   sources: ["paper 5.2 and figure 3"]
 system:

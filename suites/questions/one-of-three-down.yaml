@@ -10,8 +10,8 @@ question:
   zh: "一共三个节点Leader挂了描述一下之后发生的事"
   en: "Three nodes, one dies (leader or follower): what follows?"
   answer:
-    zh: "follower 宕机：服务不中断。leader 宕机：剩下两个中日志够新的当选，中断时间约为故障检测加一次选举。之后再宕机一个，集群就不可用。"
-    en: "If a follower dies, there is no outage. If the leader dies, one of the other two times out, and a node whose log is new enough wins. The outage is the detection time plus an election. One more failure then stops the cluster."
+    zh: "三个节点的集群可以容忍任意一个节点宕机。follower 宕机：服务不中断。leader 宕机：剩下两个中日志够新的当选，中断时间约为故障检测加一次选举。之后再宕机一个，集群就不可用。"
+    en: "A cluster of three nodes survives the loss of any one. If a follower dies, there is no outage. If the leader dies, one of the other two times out, and a node whose log is new enough wins. The outage is the detection time plus an election. One more failure then stops the cluster."
   why:
     zh: |
       两个节点的日志可能不同：落后的那个参选会被拒绝，由另一个当选，可能多用一个 term。

@@ -8,8 +8,8 @@ question:
   zh: "如果要变更多个成员，连续变更多次，可以不等前一次提交吗？"
   en: "May the next membership change start before the one before is committed?"
   answer:
-    zh: "不可以。两次未提交的单成员变更相差两个成员，多数派可能不相交，两边各自提交。必须一次一个，逐个提交。"
-    en: "No. Two uncommitted single-server changes add up to a difference of two members. The old and the new majority then may not overlap, so both sides can commit. Make one change at a time, and commit it before the next."
+    zh: "上一个成员变更还没提交就开始下一个是不安全的。两次未提交的单成员变更相差两个成员，多数派可能不相交，两边各自提交。必须一次一个，逐个提交。"
+    en: "Starting a membership change before the previous one is committed is unsafe. Two uncommitted single-server changes add up to a difference of two members. The old and the new majority then may not overlap, so both sides can commit. Make one change at a time, and commit it before the next."
   why:
     zh: |
       从 3 个连续加两个而不等待，就等于直接从 3 个变成 5 个。

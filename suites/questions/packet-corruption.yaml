@@ -9,8 +9,8 @@ question:
   zh: "网络消息被改动了一位，会怎样？"
   en: "What if a bit of a message between nodes is flipped?"
   answer:
-    zh: "没有校验和就不安全：坏的内容被写进日志或被当成选票。TCP 的校验和很弱，有的设备还会改坏，应用层要自己校验。"
-    en: "Without a checksum it is unsafe, because garbage enters the log or counts as a vote. TCP's checksum is weak, and some devices damage data in ways that it does not catch. So the program needs its own checksum."
+    zh: "没有校验和时，节点间的消息发生位翻转是不安全的：坏的内容被写进日志或被当成选票。TCP 的校验和很弱，有的设备还会改坏，应用层要自己校验。"
+    en: "A flipped bit in a message between nodes is unsafe without a checksum, because garbage enters the log or counts as a vote. TCP's checksum is weak, and some devices damage data in ways that it does not catch. So the program needs its own checksum."
   why:
     zh: |
       Raft 假设消息可以丢失、重复、延迟，但不会被改动；校验失败的消息丢掉，就变成了普通的丢失。

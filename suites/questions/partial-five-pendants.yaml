@@ -9,8 +9,8 @@ question:
   zh: "两个节点各自只挂在一个成员上，leader 会被反复赶下台吗？"
   en: "Two nodes hang on one member each: is the leader deposed again and again?"
   answer:
-    zh: "没有 PreVote 会：听不到 leader 、只连着一个成员的节点不断增大 term，经由它的邻居传给 leader。有 PreVote 或 stickiness 就稳定。"
-    en: "Yes, without PreVote. A node with only one link (a pendant) that does not hear the leader raises its term. That term reaches the leader through the node's neighbour. With PreVote or stickiness, the leader is stable."
+    zh: "没有 PreVote 时，只连着一个 follower 的节点会让 leader 反复下台：它听不到 leader，于是不断增大 term，经由它的邻居传给 leader。有 PreVote 或 stickiness 就稳定。"
+    en: "Without PreVote, a node that reaches only one follower deposes the leader again and again. It does not hear the leader, so it raises its term. That term reaches the leader through the node's neighbour. With PreVote or stickiness, the leader is stable."
   why:
     zh: |
       1、2、3 互相连通，4 只连 2，5 只连 3，leader 是 3：它有 1、2、3、5，多数足够；只有 4 听不到它。

@@ -10,8 +10,8 @@ question:
   zh: "假设Ａ, B, C三节点，A为Leader。A和B之间出现分区，但是A, C和B, C之间连接不受影响，会导致Leader频繁切换，有什么方法优化？"
   en: "A (leader), B, C; A-B is cut, A-C and B-C are fine, and the leader keeps changing: what helps?"
   answer:
-    zh: "PreVote 或 leader stickiness：C 还听得到 A，就不同意 B，A 继续和 C 组成多数派。也可以把 leader 转移给 C，只有它连着所有人。"
-    en: "PreVote or leader stickiness helps. C hears A and refuses B, so A keeps its majority with C. You can also transfer leadership to C, the only node that reaches all the others."
+    zh: "只有 leader A 与 follower B 之间断开时，PreVote 或 leader stickiness 能让 leader 保持稳定：第三个节点 C 还听得到 A，就不同意 B，A 继续和 C 组成多数派。也可以把 leader 转移给 C，只有它连着所有人。"
+    en: "If only the link between the leader A and a follower B is cut, PreVote or leader stickiness keeps the leader stable. The third node C hears A and refuses B, so A keeps its majority with C. You can also transfer leadership to C, the only node that reaches all the others."
   why:
     zh: |
       原版 Raft 里，B 听不到 A 就增大 term 参选，C 采用新 term 后拒绝 A，A 下台后再对 B 做同样的事。空

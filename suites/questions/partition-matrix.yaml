@@ -9,8 +9,8 @@ question:
   zh: "Raft 集群发生网络分区会怎么样"
   en: "What happens to a Raft cluster under each kind of network partition?"
   answer:
-    zh: "任何形状的分区下都安全。只要有一个 leader 能和多数派双向通信就能继续服务，网络恢复后几个选举超时之内恢复。"
-    en: "The cluster stays safe under every kind of partition. It serves requests if some leader can talk with a majority in both directions. After the network heals, it recovers within a few election timeouts."
+    zh: "Raft 集群在任何形状的分区下都是安全的。只要有一个 leader 能和多数派双向通信就能继续服务，网络恢复后几个选举超时之内恢复。"
+    en: "A Raft cluster stays safe under every kind of partition. It serves requests if some leader can talk with a majority in both directions. After the network heals, it recovers within a few election timeouts."
   why:
     zh: |
       对半、环形多数、桥接、隔离 leader 或 follower、单向断开、链路抖动，区别只在可用性：单向断开和桥

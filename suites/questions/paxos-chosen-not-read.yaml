@@ -8,8 +8,8 @@ question:
   en: "Can a Paxos write reach a majority and yet not be read?"
   zh: "Paxos 的写已经到了多数派，读却可能读不到吗？"
   answer:
-    en: "Yes, if the reader only looks at the acceptors. Too few of the acceptors that it asks may have the value. A read must run both phases, which recovers any chosen value."
-    zh: "会，如果读者只是查看：它问到的 acceptor 里可能没有足够多的节点有这个值。读必须完整走两个阶段，这样已选定的值一定会被带回来。"
+    en: "A Paxos write can reach a majority and yet not be read, if the reader only looks at the acceptors. Too few of the acceptors that it asks may have the value. A read must run both phases, which recovers any chosen value."
+    zh: "如果读者只查看 acceptor 的状态，Paxos 的写即使到达了多数派也可能读不到：它问到的 acceptor 里可能没有足够多的节点有这个值。读必须完整走两个阶段，这样已选定的值一定会被带回来。"
   why:
     en: |
       A reader that sees a value on one of two acceptors cannot tell whether the value is chosen.

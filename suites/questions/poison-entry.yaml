@@ -9,8 +9,8 @@ question:
   zh: "一条使应用崩溃的日志会怎样？"
   en: "What happens when applying an entry causes a panic?"
   answer:
-    zh: "每个副本应用到它都会崩溃，重启后再崩溃：安全但停住。所有副本都确定地跳过它可以恢复；只有一个跳过则与别人不同，不安全。"
-    en: "Every replica panics at that entry, and panics again after a restart. The cluster is safe, but stalled. If all replicas skip the entry in the same way, service returns. If only one skips it, that replica differs from the others, which is unsafe."
+    zh: "一条应用时会引发 panic 的日志会让每个副本都崩溃，重启后再崩溃：安全但停住。所有副本都确定地跳过它可以恢复；只有一个跳过则与别人不同，不安全。"
+    en: "An entry that causes a panic when it is applied crashes every replica, and does so again after each restart. The cluster is safe, but stalled. If all replicas skip the entry in the same way, service returns. If only one skips it, that replica differs from the others, which is unsafe."
   why:
     zh: |
       已提交的日志不能从日志里删除，只能让应用对它给出确定的结果，例如一个错误。

@@ -9,8 +9,8 @@ question:
   zh: "整个机架（5 个中的 3 个，或全部）同时掉电会怎样？"
   en: "What if a whole rack loses power, 3 of 5 nodes or all?"
   answer:
-    zh: "确认之前都 fsync 了，就什么也不丢，来电后恢复。定期 fsync 则会丢已确认的写，多副本也没用。"
-    en: "If every write was synced before it was acknowledged, nothing is lost and the cluster recovers. If nodes sync only at intervals, acknowledged writes are lost despite the copies."
+    zh: "只要每个写在确认之前都已 fsync，多个甚至全部节点断电也不会丢数据，来电后集群即可恢复。定期 fsync 则会丢已确认的写，多副本也没用。"
+    en: "A power failure of several or all nodes loses nothing if every write was synced before it was acknowledged. The cluster then recovers. If nodes sync only at intervals, acknowledged writes are lost despite the copies."
   why:
     zh: |
       副本能代替 fsync 的前提是故障相互独立；同一个机架、同一路电源不是独立的。

@@ -9,8 +9,8 @@ question:
   zh: "prevote 机制应对的场景、具体流程"
   en: "What are the conditions of PreVote?"
   answer:
-    zh: "三个条件同时满足才同意：请求的 term（发送者的 term + 1）大于自己的 term，候选人最后一条日志不旧于自己（相等也算），并且自己在一个最小选举超时内没有听到 leader。"
-    en: "All three conditions must hold. The requested term (the sender's term + 1) is above the voter's term. The candidate's last entry is not older than the voter's (equal is enough). The voter has heard no leader for a minimum election timeout."
+    zh: "节点只在三个条件同时满足时才同意 pre-vote：请求的 term（发送者的 term + 1）大于自己的 term，候选人最后一条日志不旧于自己（相等也算），并且自己在一个最小选举超时内没有听到 leader。"
+    en: "A node grants a pre-vote only if three conditions hold. The requested term (the sender's term + 1) is above the voter's term. The candidate's last entry is not older than the voter's (equal is enough). The voter has heard no leader for a minimum election timeout."
   why:
     zh: |
       只比日志不够：日志完全跟得上的节点（例如只是丢了几次心跳，或刚被移除）仍会干扰正常的 leader。博

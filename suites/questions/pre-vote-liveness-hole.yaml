@@ -10,8 +10,8 @@ question:
   zh: "Raft算法Pre-vote机制导致下图场景下的活性问题，如何解决？"
   en: "Under partial partitions PreVote can cost liveness: how is that solved?"
   answer:
-    zh: "有节点还听得到一个已经没有多数派的 leader，就拒绝所有 pre-vote，集群停住。给 leader 加上 CheckQuorum：一个选举超时内联系不上多数派就下台。"
-    en: "A node may still hear a leader that has lost its majority. That node refuses all pre-votes, and the cluster stalls. CheckQuorum solves this. A leader steps down if it gets no answers from a majority for an election timeout."
+    zh: "只有 PreVote 而没有 CheckQuorum 时，部分分区可能让集群停住：有节点还听得到一个已经没有多数派的 leader，就拒绝所有 pre-vote，集群停住。给 leader 加上 CheckQuorum：一个选举超时内联系不上多数派就下台。"
+    en: "PreVote without CheckQuorum can stall a cluster under a partial partition. A node may still hear a leader that has lost its majority. That node refuses all pre-votes, and the cluster stalls. CheckQuorum solves this. A leader steps down if it gets no answers from a majority for an election timeout."
   why:
     zh: |
       “还有人听得到 leader”不等于“leader 有多数派”。例如 5 个节点，n5 已死，leader n4 只连着 n2：n4 不

@@ -9,8 +9,8 @@ question:
   zh: "旧 leader 下台后，别人还以为它是 leader 而拒绝它的 pre-vote，会怎样？"
   en: "An old leader has stepped down. Another node refuses its pre-vote because it \"still has a leader\", namely that old leader. What happens?"
   answer:
-    zh: "另一个节点已死时会卡住：只要投票者还记着这个 leader，它的 pre-vote 就被拒绝。应当对“候选人就是我所知的 leader”这种情况给予例外。"
-    en: "If the third node is dead, the cluster stalls for as long as the voter remembers that leader, because the old leader's pre-vote is refused. A voter must make an exception when the candidate is the leader that it knows."
+    zh: "投票者若以“还有 leader”为由拒绝这个 leader 自己的 pre-vote，集群可能卡住：第三个节点已宕机时，只要投票者还记着它，就选不出 leader。应当对“候选人就是我所知的 leader”这种情况给予例外。"
+    en: "A cluster can stall if a voter refuses the pre-vote of the very node that it remembers as its leader. With the third node dead, that lasts for as long as the voter remembers it. A voter must make an exception when the candidate is the leader that it knows."
   why:
     zh: |
       拒绝的理由是“我还听得到 leader”，可那个 leader 正是来要票的人，它自己已经说明不再领导。

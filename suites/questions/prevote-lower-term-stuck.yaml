@@ -8,8 +8,8 @@ question:
   zh: "PreVote 下 term 较低的节点和 term 较高的节点互相忽略，会卡住吗？"
   en: "Can nodes of lower and higher terms ignore each other's pre-votes for ever?"
   answer:
-    zh: "若对低 term 的 pre-vote 只是不回答，会：双方都凑不齐多数。拒绝时带上自己的 term，让对方跟上，就能恢复。"
-    en: "Yes, if a node simply does not answer a pre-vote with a lower term. Then neither node gets a majority. The fix is a refusal that carries the larger term, so the other node can catch up."
+    zh: "节点若对低 term 的 pre-vote 不作回答，term 不同的节点就可能一直互相忽略：双方都凑不齐多数。拒绝时带上自己的 term，让对方跟上，就能恢复。"
+    en: "Nodes with different terms can ignore each other's pre-votes for ever, if a node simply does not answer a pre-vote with a lower term. Then neither node gets a majority. The fix is a refusal that carries the larger term, so the other node can catch up."
   why:
     zh: |
       例如 C 被隔离时 term 是 1，A、B 到了 5；C 回来而 B 失效，只剩 A 和 C。C 的请求因 term 低被 A 丢

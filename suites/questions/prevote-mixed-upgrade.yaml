@@ -9,8 +9,8 @@ question:
   zh: "滚动升级时一部分节点开了 PreVote、一部分没有，会怎样？"
   en: "What if, during a rolling upgrade, some nodes have PreVote and others do not?"
   answer:
-    zh: "可能选不出 leader：一个节点 term 高而日志短，另一个 term 低而日志长，考虑不周的实现里两者互相拒绝。拒绝时要让低的一方学到高的 term。"
-    en: "An election may not succeed. One node has a larger term and a shorter log, and another has a smaller term and a longer log. In a naive implementation, the two refuse each other. A refusal must pass on the larger term."
+    zh: "集群里只有部分节点启用 PreVote 时，可能选不出 leader：一个节点 term 高而日志短，另一个 term 低而日志长，考虑不周的实现里两者互相拒绝。拒绝时要让低的一方学到高的 term。"
+    en: "While only some nodes of a cluster have PreVote, elections may fail. One node has a larger term and a shorter log, and another has a smaller term and a longer log. In a naive implementation, the two refuse each other. A refusal must pass on the larger term."
   why:
     zh: |
       没有 PreVote 的节点会增大 term，有 PreVote 的不会，于是 term 和日志的先后脱节。

@@ -9,8 +9,8 @@ question:
   en: "What do a primary and its replicas lose at a failover, compared with Raft?"
   zh: "和主从复制相比，故障切换时会丢什么？多个副本如何选主？"
   answer:
-    en: "They lose the acknowledged writes that the promoted replica has not received. Without fencing, an old primary also keeps accepting writes. Raft acknowledges a write only after a majority has it, and elects only a node that has those writes. It uses the term to fence the old leader."
-    zh: "被提升的副本还没收到的已确认写会丢失；没被隔离（fencing）的旧主还会继续接受写。Raft 在多数派落盘后才确认，只选有这些写的节点，并用 term 挡住旧主。"
+    en: "At a failover, a primary and its replicas lose the acknowledged writes that the promoted replica has not received. Without fencing, an old primary also keeps accepting writes. Raft acknowledges a write only after a majority has it, and elects only a node that has those writes. It uses the term to fence the old leader."
+    zh: "主从复制在故障切换时，被提升的副本还没收到的已确认写会丢失；没被隔离（fencing）的旧主还会继续接受写。Raft 在多数派落盘后才确认，只选有这些写的节点，并用 term 挡住旧主。"
   why:
     en: |
       Semi-synchronous replication alone is not enough. The promotion must also find the backup that has the

@@ -10,8 +10,8 @@ question:
   zh: "讲一下新 leader 上任为什么要 append 一条空 entry？"
   en: "Why does a new leader append an empty entry, and may it read before that entry is committed?"
   answer:
-    zh: "新 leader 有所有已提交的日志，但不知道提交到哪里；只有提交了自己 term 的一条之后才知道。在那之前回答读，即使确认了身份也会读到旧值。"
-    en: "A new leader has all committed entries, but it does not know which ones are committed. It learns that when an entry of its own term is committed. An earlier read can be stale, even if the leader has confirmed that it leads."
+    zh: "新 leader 在提交本 term 的日志之前就回答读是不安全的。它有所有已提交的日志，但不知道提交到哪里；只有提交了自己 term 的一条之后才知道。在那之前回答读，即使确认了身份也会读到旧值。"
+    en: "Serving reads before an entry of its own term is committed is unsafe for a new leader. It has all committed entries, but it does not know which ones are committed. It learns that when an entry of its own term is committed. An earlier read can be stale, even if the leader has confirmed that it leads."
   why:
     zh: |
       例如前任提交并确认了 x=1，却没来得及把 commitIndex 告诉它。它的 commitIndex 落后，按它去读就没有

@@ -9,8 +9,8 @@ question:
   zh: "怎么保证你读的时候leader还是真正的leader？（读之前先发个心跳）"
   en: "How does a leader make sure that it still leads when it reads (a heartbeat first)?"
   answer:
-    zh: "读请求到达之后再开始一轮心跳，得到多数派的回应才回答。用读到达之前的旧回应来证明，是不安全的。"
-    en: "It sends a round of heartbeats after the read has arrived, and waits until a majority answers. Answers from before the read prove nothing."
+    zh: "leader 要确认自己仍是 leader，必须在读请求到达之后再开始一轮心跳，得到多数派的回应才回答。用读到达之前的旧回应来证明，是不安全的。"
+    en: "To confirm that it still leads, a leader sends a round of heartbeats after a read has arrived, and waits until a majority answers. Answers from before the read prove nothing."
   why:
     zh: |
       旧的回应只说明它“当时”是 leader；之后可能已有新 leader 确认了新的写。

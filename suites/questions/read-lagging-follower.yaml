@@ -9,8 +9,8 @@ question:
   zh: "读请求正好打到了刚才那个落后了很多日志的节点上怎么办？"
   en: "The read hits exactly the node that is far behind: what then?"
   answer:
-    zh: "用 ReadIndex 时，它要等到应用到 read index 才能回答，或者让客户端去找别的节点；不会给出旧值，只是慢。本地读则很快，但很旧。"
-    en: "With ReadIndex, the node waits until it has applied up to the read index, or it sends the client elsewhere. That is slow, but not stale. A local read is fast, but very stale."
+    zh: "在落后很多的节点上做本地读很快，但读到的值很旧。用 ReadIndex 时，节点要等到应用到 read index 才能回答，或者让客户端去找别的节点；不会给出旧值，只是慢。"
+    en: "A local read at a node that is far behind is fast, but very stale. With ReadIndex, the node waits until it has applied up to the read index, or it sends the client elsewhere. That is slow, but not stale."
   why:
     zh: |
       给等待设一个上限，超过就重定向到 leader，否则这个节点的客户端会一直挂着。

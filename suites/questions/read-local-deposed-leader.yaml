@@ -9,8 +9,8 @@ question:
   zh: "脑裂的读取你怎么办？能保证读到最新的吗？"
   en: "What about reads at a leader that has been deposed and does not know it?"
   answer:
-    zh: "本地读会返回旧值：新 leader 上已确认的写它看不到。用 ReadIndex 或日志读，它确认不了自己的身份，就不会回答。用的是哪种读取决于实现：etcd 默认每次读都确认，NATS 的 leader 不确认。"
-    en: "A local read returns a stale value, because it misses the writes that the new leader has acknowledged. With ReadIndex or a log read, the old leader cannot confirm that it leads, so it gives no answer. Which kind of read you get depends on the implementation. etcd confirms each read by default, and a leader of NATS does not."
+    zh: "在已被取代的 leader 上做本地读会返回旧值：新 leader 上已确认的写它看不到。用 ReadIndex 或日志读，它确认不了自己的身份，就不会回答。用的是哪种读取决于实现：etcd 默认每次读都确认，NATS 的 leader 不确认。"
+    en: "A local read at a leader that has been deposed returns a stale value, because it misses the writes that the new leader has acknowledged. With ReadIndex or a log read, the old leader cannot confirm that it leads, so it gives no answer. Which kind of read you get depends on the implementation. etcd confirms each read by default, and a leader of NATS does not."
   why:
     zh: |
       被隔离的 leader 无法分辨“网络慢”和“已被取代”，所以必须在读到达之后重新取得多数派的确认。

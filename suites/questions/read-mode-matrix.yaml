@@ -16,7 +16,7 @@ question:
       已应用到当时已提交的位置。
       三种方式给出第一个证明：一条日志、一轮多数派心跳、或时钟。本地读两个都没有：leader 在被取代时、
       或刚上任还没在本 term 提交时会出错，follower 没有故障也会落后。
-      读并不需要“经过所有 follower”，需要的是多数派的确认，数据在一个节点读；lease 连确认也省掉。
+      读只需要多数派确认 leader 的身份，数据在一个节点读；lease 连确认也省掉。
     en: |
       To return the latest value, a node needs two proofs. First, the node (or the leader that it asks) still
       leads after the read has arrived. Second, its state machine has applied all entries that were committed
@@ -24,7 +24,7 @@ question:
       The first proof comes from a log entry, a round of heartbeats to a majority, or a clock. A local read
       has neither proof. A leader gives wrong answers when it has been deposed, or before it has committed in
       its own term. A follower can lag without any fault.
-      A read does not have to go through all followers. A majority confirms the leader, and the data is read
+      A majority confirms the leader, and the data is read
       at one node. A lease avoids even that confirmation.
   sources: ["paper 8", "thesis 6.4"]
 system:

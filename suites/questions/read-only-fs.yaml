@@ -9,7 +9,7 @@ question:
   zh: "leader 的文件系统变成只读会怎样？"
   en: "What if the leader's file system becomes read-only?"
   answer:
-    zh: "写日志失败的 leader 应当退出或下台，集群换一个 leader 继续。若它继续发心跳，就没有人能代替它，写一直停住。"
+    zh: "文件系统变成只读后，写不了日志的 leader 应当退出或下台，集群换一个 leader 继续。若它继续发心跳，就没有人能代替它，写一直停住。"
     en: "A leader that cannot write its log should exit or step down. The cluster then continues with another leader. If the old leader keeps sending heartbeats, no node can replace it, and writes stop."
   why:
     zh: |

@@ -8,8 +8,8 @@ question:
   zh: "raft leader 接受读写请求，读请求如何优化？"
   en: "The leader takes all requests: how are reads made faster?"
   answer:
-    zh: "从慢到快：日志读（每次要落盘）、ReadIndex、批量 ReadIndex、lease、本地读；follower 读把负载分到各节点。越快的方式假设越多，本地读不是线性一致的。"
-    en: "From slow to fast, the options are log reads (one disk write each), ReadIndex, batched ReadIndex, leases and local reads. Follower reads spread the load. Faster options need more assumptions, and local reads are not linearizable."
+    zh: "各种读法从慢到快依次是：日志读（每次要落盘）、ReadIndex、批量 ReadIndex、lease、本地读；follower 读把负载分到各节点。越快的方式假设越多，本地读不是线性一致的。"
+    en: "From slow to fast, the ways to read are log reads (one disk write each), ReadIndex, batched ReadIndex, leases and local reads. Follower reads spread the load. Faster options need more assumptions, and local reads are not linearizable."
   why:
     zh: |
       ReadIndex 不写盘，只要一轮心跳，而一轮可以服务一批读，所以批量之后已接近 lease。

@@ -9,8 +9,8 @@ question:
   zh: "raft如何确定一个修改是否能够读了"
   en: "When may a change be read?"
   answer:
-    zh: "当回答的节点已应用到读的 index（读到达时的 commitIndex）之后。只提交而还没有应用，读状态机会得到旧值。"
-    en: "You may read it when the answering node has applied up to the read index. That index is the commitIndex at the time when the read arrived. If a change is committed but not applied, the state machine still returns the old value."
+    zh: "节点必须先应用到 read index（读到达时的 commitIndex），才能回答读。只提交而还没有应用，读状态机会得到旧值。"
+    en: "A node may answer a read only when it has applied up to the read index. That index is the commitIndex at the time when the read arrived. If a change is committed but not applied, the state machine still returns the old value."
   why:
     zh: |
       提交和应用是两件事：写若在提交后、应用前就确认，紧接着的读必须等待应用。

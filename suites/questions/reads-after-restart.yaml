@@ -9,8 +9,8 @@ question:
   zh: "节点重启后、还不知道提交到哪里时，可以回答读吗？"
   en: "May a node answer reads after a restart, before it knows how far its log is committed?"
   answer:
-    zh: "不可以：重启后 commitIndex 未知，状态机可能只恢复到快照，读到的是旧状态。要等本 term 的第一次提交并应用到那里，单节点也一样。"
-    en: "No. After a restart, commitIndex is unknown and the state may be that of the last snapshot, so reads are stale. The node must wait for the first commit of the term and apply up to it. This also holds for a single node."
+    zh: "节点重启后还不知道日志提交到哪里就回答读是不安全的：重启后 commitIndex 未知，状态机可能只恢复到快照，读到的是旧状态。要等本 term 的第一次提交并应用到那里，单节点也一样。"
+    en: "Answering reads right after a restart, before the node knows how far its log is committed, is unsafe. After a restart, commitIndex is unknown and the state may be that of the last snapshot, so reads are stale. The node must wait for the first commit of the term and apply up to it. This also holds for a single node."
   why:
     zh: |
       单节点重启后立刻又是 leader，容易漏掉这条：它确认过的写还在日志里，没有应用。

@@ -9,19 +9,19 @@ question:
   zh: "网络分区时，候选者的term不停+1后，另外两个节点正常服务，网络恢复后，集群发生什么？"
   en: "A cut-off node keeps raising its term while the others serve: what happens after healing, and how is it avoided?"
   answer:
-    zh: "没有 PreVote 时，它的大 term 会让现任 leader 下台，至少多一次选举；PreVote 让它先问，term 不增加，恢复时什么也不发生。两种情况都安全。"
-    en: "Without PreVote, its larger term makes the leader step down, and at least one election follows. With PreVote, the node only asks for pre-votes, so its term does not grow. Nothing happens when it returns. Both cases are safe."
+    zh: "没有 PreVote 时，被隔离的节点会带着更大的 term 回来，让现任 leader 下台，至少多一次选举；PreVote 让它先问，term 不增加，恢复时什么也不发生。两种情况都安全。"
+    en: "Without PreVote, a node that was cut off returns with a larger term. That makes the leader step down, and at least one election follows. With PreVote, the node only asks for pre-votes, so its term does not grow. Nothing happens when it returns. Both cases are safe."
   why:
     zh: |
       更大的 term 总会传播。即使 stickiness 让别人忽略它的投票请求，它对 AppendEntries 的拒绝也带着更
       大的 term，leader 仍要下台一次。
-      “它不可能成为 leader，因为日志旧”只在隔离期间其他节点提交过日志时成立；日志相同的话，它可以当
+      只有隔离期间其他节点提交过日志，它才会因为日志旧而落选；日志相同的话，它可以当
       选。
       SIGSTOP 再 SIGCONT 的节点也一样：它醒来先超时，再去参选。
     en: |
       A larger term always spreads. Stickiness may make the other nodes ignore the node's vote requests. But
       its refusals of AppendEntries still carry the larger term, so the leader steps down once.
-      "It cannot win, because its log is old" is true only if the others committed something meanwhile. If the
+      Its old log keeps it from winning only if the others committed something meanwhile. If the
       logs are equal, it can win.
       A node that was stopped and then continued behaves in the same way. When it wakes up, its election
       timeout has expired.

@@ -9,8 +9,8 @@ question:
   zh: "如果 C-new 不包含 Leader，使 Leader 在其日志存储了 C-new 时就立即下台，这种方法可能发生的最坏情况是什么？"
   en: "If C-new does not contain the leader and it steps down as soon as C-new is in its log: what is the worst case?"
   answer:
-    zh: "最坏是永远停住：只有它的日志里有 C-new，别人当选不了，而它一当选又下台。它不会造成不一致，只是失去活性；所以要等 C-new 提交之后再下台。"
-    en: "In the worst case, the cluster stalls forever. C-new is only in the old leader's log, so no other node can win, and the old leader steps down whenever it wins. Nothing becomes inconsistent. To avoid the stall, a leader steps down only when C-new is committed."
+    zh: "移除自己的 leader 若在新配置（C-new）提交之前就下台，集群可能永远停住：只有它的日志里有 C-new，别人当选不了，而它一当选又下台。它不会造成不一致，只是失去活性；所以要等 C-new 提交之后再下台。"
+    en: "A leader that removes itself and steps down before the new configuration (C-new) is committed can stall the cluster forever. C-new is only in the old leader's log, so no other node can win, and the old leader steps down whenever it wins. Nothing becomes inconsistent. To avoid the stall, a leader steps down only when C-new is committed."
   why:
     zh: |
       两个节点去掉 leader n1：C-new 只在 n1 上。n2 仍按旧配置需要 n1 的票，而 n1 的日志更新，不投给

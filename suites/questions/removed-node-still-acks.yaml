@@ -8,8 +8,8 @@ question:
   zh: "已移除的 follower 仍在确认日志，可以计数吗？learner 的确认呢？"
   en: "A removed follower still acknowledges entries: may it be counted, or a learner?"
   answer:
-    zh: "都不能。只有当前配置里的投票成员才计数，否则得到的“多数”与下一次选举的多数可以不相交，已确认的写会丢。"
-    en: "Neither may be counted. Only voting members of the current configuration count. Otherwise the \"majority\" might not overlap with the majority of the next election, and acknowledged writes are lost."
+    zh: "把已移除的节点或 learner 的确认计入多数派是不安全的。只有当前配置里的投票成员才计数，否则得到的“多数”与下一次选举的多数可以不相交，已确认的写会丢。"
+    en: "Counting the acknowledgement of a removed node or of a learner towards a majority is unsafe. Only voting members of the current configuration count. Otherwise the \"majority\" might not overlap with the majority of the next election, and acknowledged writes are lost."
   why:
     zh: |
       移除生效之后它的消息仍会到达，因为它可能还不知道。

@@ -8,8 +8,8 @@ question:
   zh: "删除节点之后，被移除的节点会干扰集群吗？"
   en: "Does a server that was removed disturb the cluster?"
   answer:
-    zh: "会：它收不到心跳，不断增大 term 参选，让 leader 一次次下台。PreVote（含“没有听到 leader”的条件）或 leader stickiness 可以挡住。"
-    en: "Yes. It gets no heartbeats, so it campaigns in higher and higher terms. This makes the leader step down again and again. Leader stickiness prevents it, and so does PreVote if nodes refuse while they hear from a leader."
+    zh: "已被移除却还在运行的节点可能干扰集群：它收不到心跳，不断增大 term 参选，让 leader 一次次下台。PreVote（含“没有听到 leader”的条件）或 leader stickiness 可以挡住。"
+    en: "A removed server that keeps running can disturb the cluster. It gets no heartbeats, so it campaigns in higher and higher terms. This makes the leader step down again and again. Leader stickiness prevents it, and so does PreVote if nodes refuse while they hear from a leader."
   why:
     zh: |
       只比日志的 PreVote 不够：C-new 还只在 leader 上时，被移除的节点日志并不旧；空闲的集群里也一样。

@@ -8,8 +8,8 @@ question:
   zh: "替换一个死掉的节点，先加后删还是先删后加？"
   en: "Replacing a dead node: add first, or remove first?"
   answer:
-    zh: "最好先把新节点作为 learner 加入并追上，再删死的、提升新的。直接先加成投票成员有风险：4 个成员要 3 个，新节点若地址写错，就永远提交不了。"
-    en: "It is best to add the new node as a learner and let it catch up. Then remove the dead node and promote the learner. Adding the new node as a voter first is risky, because 4 members need a majority of 3. If its address is wrong, nothing can be committed any more."
+    zh: "替换宕机的节点时，最好先把新节点作为 learner 加入并追上，再删死的、提升新的。直接先加成投票成员有风险：4 个成员要 3 个，新节点若地址写错，就永远提交不了。"
+    en: "To replace a dead node, first add the new node as a learner and let it catch up. Then remove the dead node and promote the learner. Adding the new node as a voter first is risky, because 4 members need a majority of 3. If its address is wrong, nothing can be committed any more."
   why:
     zh: |
       3 个里死了 1 个，先加一个投票成员：活的旧成员 2 个加上新的才够 3 个，连“撤销这次添加”也提交不

@@ -8,8 +8,8 @@ question:
   zh: "节点重启后如何恢复数据？"
   en: "How does a restarted node recover, and does a cluster survive the restart of all nodes?"
   answer:
-    zh: "读回 term、选票、快照和日志，以 follower 启动；commitIndex 要等新 leader 在本 term 提交一条之后才重新得知。全部 kill -9 或掉电后，多数派回来即可恢复，已确认的写都在。掉电时这取决于实现是否先 fsync 再确认：etcd 是，NATS 默认不是。"
-    en: "The node reads its term, vote, snapshot and log, and starts as a follower. It learns the commit index once a new leader has committed an entry of its own term. After kill -9 or a power failure on all nodes, the cluster recovers when a majority is back. All acknowledged writes are still there. After a power failure, that depends on the implementation syncing before it acknowledges. etcd does, and NATS by default does not."
+    zh: "Raft 集群在所有节点重启后可以恢复。每个节点读回 term、选票、快照和日志，以 follower 启动；commitIndex 要等新 leader 在本 term 提交一条之后才重新得知。全部 kill -9 或掉电后，多数派回来即可恢复，已确认的写都在。掉电时这取决于实现是否先 fsync 再确认：etcd 是，NATS 默认不是。"
+    en: "A Raft cluster survives the restart of all its nodes. Each node reads its term, vote, snapshot and log, and starts as a follower. It learns the commit index once a new leader has committed an entry of its own term. After kill -9 or a power failure on all nodes, the cluster recovers when a majority is back. All acknowledged writes are still there. After a power failure, that depends on the implementation syncing before it acknowledges. etcd does, and NATS by default does not."
   why:
     zh: |
       重启之后不能马上应用全部日志：尾部可能是未提交的。

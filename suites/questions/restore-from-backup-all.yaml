@@ -9,8 +9,8 @@ question:
   zh: "用同一份备份恢复所有节点，结果是什么？"
   en: "What does it mean to restore all nodes from one backup?"
   answer:
-    zh: "整个集群回到过去：备份之后确认的写全部丢失，这是恢复的含义，应当如实报告。必须用新的集群标识，否则和幸存的旧节点混在一起就不安全。"
-    en: "The whole cluster goes back in time. Writes acknowledged after the backup are lost by definition, and you should report that. The restored cluster needs a new cluster id. Otherwise a surviving old node mixes the two histories."
+    zh: "用同一份备份恢复所有节点，会让整个集群回到过去：备份之后确认的写全部丢失，这是恢复的含义，应当如实报告。必须用新的集群标识，否则和幸存的旧节点混在一起就不安全。"
+    en: "Restoring all nodes from one backup takes the whole cluster back in time. Writes acknowledged after the backup are lost by definition, and you should report that. The restored cluster needs a new cluster id. Otherwise a surviving old node mixes the two histories."
   why:
     zh: |
       恢复后的集群会重新使用同样的 index 和 term。若一个旧节点还在，它的日志和新日志在同一 index、同一

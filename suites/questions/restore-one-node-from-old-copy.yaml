@@ -8,8 +8,8 @@ question:
   zh: "可以用昨天的磁盘镜像或虚拟机快照恢复一个节点吗？"
   en: "May one node be restored from yesterday's disk image or VM snapshot?"
   answer:
-    zh: "不可以。它的日志尾部和选票都回到了昨天，等于既丢日志又丢选票：可能丢失已提交的写，也可能重复投票。应当作为新成员加入。"
-    en: "No. Its log and its vote both go back in time, so it loses a log tail and a vote at once. Committed writes can be lost, and the node can vote twice. Let it join as a new member."
+    zh: "用旧的磁盘镜像或虚拟机快照恢复单个节点是不安全的。它的日志尾部和选票都回到了过去，等于既丢日志又丢选票：可能丢失已提交的写，也可能重复投票。应当作为新成员加入。"
+    en: "Restoring one node from an old disk image or VM snapshot is unsafe. The node's log and its vote both go back in time, so it loses a log tail and a vote at once. Committed writes can be lost, and the node can vote twice. Let it join as a new member."
   why:
     zh: |
       看上去它只是落后，会追上来；但在追上之前，它可以和另一个落后的节点组成多数派，选出没有最新日志的

@@ -8,8 +8,8 @@ question:
   zh: "如何防止重复请求？Leader 提交并应用后 crash，客户端重试怎么办？"
   en: "The leader applied a command and crashed before it answered: how is the client's retry kept from being executed twice?"
   answer:
-    zh: "客户端给每个命令编号，状态机里记住（客户端，序号）→ 结果；重复的命令不再执行，返回当时存下的结果。"
-    en: "The client numbers its commands. The state machine remembers the result for each client and number. It does not execute a repeated command, but returns the stored result."
+    zh: "重试的命令要靠去重才能只执行一次：客户端给每个命令编号，状态机里记住（客户端，序号）→ 结果；重复的命令不再执行，返回当时存下的结果。"
+    en: "Deduplication keeps a retried command from being executed twice. The client numbers its commands. The state machine remembers the result for each client and number. It does not execute a repeated command, but returns the stored result."
   why:
     zh: |
       Raft 只保证已提交的日志不丢，同一条命令可以进入日志两次，所以只给出“至少一次”。

@@ -9,8 +9,8 @@ question:
   zh: "get put线性一致性怎么实现的？put 是幂等的，重试就不用去重了吗？"
   en: "A put is idempotent: may it be repeated without deduplication?"
   answer:
-    zh: "不行。重试的旧 put 可能落在别人的新 put 之后，把值改回去：读到 1、2、又读到 1，这不是线性一致的。"
-    en: "No. The retry of an old put may arrive after another client's newer put, and set the value back. Reads then return 1, 2 and 1 again, which is not linearizable."
+    zh: "put 虽然幂等，不做去重就重试仍然是不安全的。重试的旧 put 可能落在别人的新 put 之后，把值改回去：读到 1、2、又读到 1，这不是线性一致的。"
+    en: "Repeating a put without deduplication is unsafe, although a put is idempotent. The retry of an old put may arrive after another client's newer put, and set the value back. Reads then return 1, 2 and 1 again, which is not linearizable."
   why:
     zh: |
       幂等说的是连续执行两次与一次的状态相同，没有说中间夹了别的写。

@@ -9,8 +9,8 @@ question:
   zh: "滚动升级期间两个版本混跑，应用规则不同，安全吗？"
   en: "During a rolling upgrade two versions apply the log by different rules: is that safe?"
   answer:
-    zh: "不安全：同一条日志在两个版本上得到不同的状态。新规则要等所有成员升级后，由日志里的一条命令统一启用；不认识的日志条目必须停下，不能跳过。"
-    en: "No. The same entry leads to different states on the two versions. Upgrade all members first, and then switch the new rule on with a log entry. A node that does not understand an entry must stop, not skip it."
+    zh: "新旧版本应用日志的规则不同时，滚动升级是不安全的：同一条日志在两个版本上得到不同的状态。新规则要等所有成员升级后，由日志里的一条命令统一启用；不认识的日志条目必须停下，不能跳过。"
+    en: "A rolling upgrade is unsafe if the two versions apply the log by different rules. The same entry leads to different states on the two versions. Upgrade all members first, and then switch the new rule on with a log entry. A node that does not understand an entry must stop, not skip it."
   why:
     zh: |
       状态机复制要求应用是同一个确定的函数；升级改变了函数，就要让它在日志的同一位置改变。

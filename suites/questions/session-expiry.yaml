@@ -9,8 +9,8 @@ question:
   zh: "客户端会话在重试途中过期了，会怎样？"
   en: "What if a client's session expires while a retry is under way?"
   answer:
-    zh: "过期由日志里的时间决定时，所有副本一致；按本地时钟过期则副本分歧。把忘记了的会话当作新的，命令会重复执行，所以会话要保留得比客户端愿意重试的时间长。"
-    en: "If sessions expire by the time in the log, all replicas agree. If they expire by local clocks, the replicas diverge. If a forgotten session is mistaken for a new one, the command is executed twice. So keep sessions for longer than clients keep retrying."
+    zh: "客户端会话的过期由日志里的时间决定时，所有副本一致；按本地时钟过期则副本分歧。把忘记了的会话当作新的，命令会重复执行，所以会话要保留得比客户端愿意重试的时间长。"
+    en: "If client sessions expire by the time in the log, all replicas agree. If they expire by local clocks, the replicas diverge. If a forgotten session is mistaken for a new one, the command is executed twice. So keep sessions for longer than clients keep retrying."
   why:
     zh: |
       leader 把时间写进日志，副本按它来过期，于是在日志的同一位置忘记同一个会话。刚重启的副本重放日志时，

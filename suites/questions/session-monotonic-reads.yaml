@@ -9,8 +9,8 @@ question:
   zh: "轮流从不同的 follower 读，客户端怎样才不会读到更旧的状态？"
   en: "A client reads from changing followers. How does it at least not go back in time?"
   answer:
-    zh: "客户端带上自己见过的最大 index，服务端应用到那里才回答。这样单个客户端读不会倒退、能读到自己的写，但客户端之间仍不是线性一致。"
-    en: "The client sends the highest index it has seen. A server answers only when it has applied that index. One client then never goes back in time, and it sees its own writes. Across clients, reads are still not linearizable."
+    zh: "在不同的 follower 上读时，要让读不倒退，客户端须带上自己见过的最大 index，服务端应用到那里才回答。这样单个客户端读不会倒退、能读到自己的写，但客户端之间仍不是线性一致。"
+    en: "To keep its reads at changing followers from going back in time, a client sends the highest index it has seen. A server answers only when it has applied that index. One client then never goes back in time, and it sees its own writes. Across clients, reads are still not linearizable."
   why:
     zh: |
       不带这个 index 时，换一个节点就可能读到比刚才更旧的状态，甚至看不到自己的写。

@@ -9,8 +9,8 @@ question:
   en: "Is a client's request executed once while its shard moves to another group?"
   zh: "分片迁移到另一个组的过程中，客户端的请求只执行一次吗？"
   answer:
-    en: "Yes, if the deduplication table moves with the data and the old group stops serving before the new one begins. Without the table, a retry at the new group is executed a second time."
-    zh: "是的，前提是去重表随数据一起迁移，并且旧组先停止服务、新组才开始。不带去重表，在新组上的重试会被再执行一次。"
+    en: "A request is executed once while its shard moves, if the deduplication table moves with the data and the old group stops serving before the new one begins. Without the table, a retry at the new group is executed a second time."
+    zh: "分片迁移期间请求可以只执行一次，前提是去重表随数据一起迁移，并且旧组先停止服务、新组才开始。不带去重表，在新组上的重试会被再执行一次。"
   why:
     en: |
       The old group freezes the shard with an entry in its log. So each write is either in the copy or

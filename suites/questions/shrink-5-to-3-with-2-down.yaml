@@ -9,8 +9,8 @@ question:
   zh: "5 个节点坏了 2 个，怎样缩到 3 个？"
   en: "Two of five nodes are down: how is the cluster shrunk to three?"
   answer:
-    zh: "逐个移除死掉的两个：5 到 4 需要 3 个确认，4 到 3 需要 2 个，三个活的都够。先移除一个活的则会停住：新配置 4 个里只剩 2 个活的。"
-    en: "Remove the dead nodes, one at a time. A configuration of 4 needs 3 nodes, one of 3 needs 2, and three are alive. If you remove a live node first, the cluster stalls, because only 2 of the remaining 4 are alive."
+    zh: "五个节点挂了两个时，要缩到三个，应当逐个移除挂掉的节点：5 到 4 需要 3 个确认，4 到 3 需要 2 个，三个活的都够。先移除一个活的则会停住：新配置 4 个里只剩 2 个活的。"
+    en: "To shrink a cluster of five with two nodes down, remove the dead nodes, one at a time. A configuration of 4 needs 3 nodes, one of 3 needs 2, and three are alive. If you remove a live node first, the cluster stalls, because only 2 of the remaining 4 are alive."
   why:
     zh: |
       配置一写进日志就生效，所以提交这次变更用的是新配置的多数。

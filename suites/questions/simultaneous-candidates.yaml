@@ -8,8 +8,8 @@ question:
   zh: "多个节点同时选举能否成功？"
   en: "Can several simultaneous elections succeed?"
   answer:
-    zh: "可以有一个成功：每个投票者先到先得地投一票，得到多数的当选，其余的收到它的消息后变回 follower。只有平分时才浪费一个 term。"
-    en: "One of them can. Each voter votes for the first candidate that asks. The candidate with a majority becomes leader, and the others become followers when they hear from it. Only a tie costs a term."
+    zh: "同一个 term 里同时参选的多个候选人最多有一个当选：每个投票者先到先得地投一票，得到多数的当选，其余的收到它的消息后变回 follower。只有平分时才浪费一个 term。"
+    en: "Of several candidates that campaign in the same term, at most one wins. Each voter votes for the first candidate that asks. The candidate with a majority becomes leader, and the others become followers when they hear from it. Only a tie costs a term."
   why:
     zh: |
       同一个 term 里不可能两个都成功，因为多数派相交而每人只有一票。

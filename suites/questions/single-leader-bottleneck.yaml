@@ -10,8 +10,8 @@ question:
   zh: "聊聊raft，单点负荷你怎么解决呢？写只能在 Leader，那性能会不会有瓶颈"
   en: "All writes go through the leader: is that a bottleneck, and how is it relieved?"
   answer:
-    zh: "会：leader 的 CPU 和出口带宽先饱和。先用批处理和流水线，读移到 follower（ReadIndex），写只能靠分成多个 Raft 组来扩展。"
-    en: "Yes. The leader's CPU and outgoing bandwidth are saturated first. Use batching and pipelining, and move reads to followers (ReadIndex). Writes scale only with several Raft groups."
+    zh: "leader 是 Raft 组的瓶颈：它的 CPU 和出口带宽先饱和。先用批处理和流水线，读移到 follower（ReadIndex），写只能靠分成多个 Raft 组来扩展。"
+    en: "The leader is the bottleneck of a Raft group. Its CPU and outgoing bandwidth are saturated first. Use batching and pipelining, and move reads to followers (ReadIndex). Writes scale only with several Raft groups."
   why:
     zh: |
       leader 对每条日志要发 n−1 份，还要处理客户端连接；follower 只收一份。

@@ -8,8 +8,8 @@ question:
   zh: "单节点集群里，可以在 WAL 的 fsync 之前就确认吗？"
   en: "With one member, may a write be acknowledged before the log is synced?"
   answer:
-    zh: "不可以。单节点的多数派就是它自己，要等它自己落盘；否则一次崩溃就丢掉已确认的写。"
-    en: "No. In a cluster of one, the node itself is the majority, so the write must be on its own disk. Otherwise a crash loses an acknowledged write."
+    zh: "即使只有一个成员，日志落盘之前就确认写入也是不安全的。单节点的多数派就是它自己，要等它自己落盘；否则一次崩溃就丢掉已确认的写。"
+    en: "Acknowledging a write before the log is synced is unsafe, even with a single member. In a cluster of one, the node itself is the majority, so the write must be on its own disk. Otherwise a crash loses an acknowledged write."
   why:
     zh: |
       多节点时 leader 常把写盘和发送并行，靠 follower 的确认提交；单节点没有别人，同样的代码就会立即提

@@ -9,8 +9,8 @@ question:
   zh: "如果单机出现网络分区会出现什么后果，你应该怎样避免这些"
   en: "What if a single machine is partitioned away, and how is the damage avoided?"
   answer:
-    zh: "隔离的是 follower：服务不中断，回来时若没有 PreVote 会引发一次选举。隔离的是 leader：服务中断约一次选举的时间，回来后成为 follower，尾部被修复。"
-    en: "If it is a follower, there is no outage. Without PreVote, though, its return causes an election. If it is the leader, the outage lasts about one election. The old leader returns as a follower, and its log tail is repaired."
+    zh: "单个 follower 被隔离时服务不中断，它回来时若没有 PreVote 会引发一次选举。隔离的是 leader：服务中断约一次选举的时间，回来后成为 follower，尾部被修复。"
+    en: "A follower that is partitioned away causes no outage. Without PreVote, though, its return causes an election. If the leader is partitioned away, the outage lasts about one election. The old leader returns as a follower, and its log tail is repaired."
   why:
     zh: |
       被隔离的 follower 会不断增大 term，PreVote 使它不增大。

@@ -9,15 +9,15 @@ question:
   zh: "每次只变更一个成员就一定安全吗？"
   en: "Is one server at a time always safe?"
   answer:
-    zh: "不是。2015 年发现：前任留下未提交的变更，新 leader 又做另一个变更时，两者的多数派可以不相交。必须先提交一条本 term 的日志，再开始变更。"
-    en: "No, as was found in 2015. An old leader may leave an uncommitted change, and a new leader may make another one. The majorities of these two configurations might not overlap. A leader must commit an entry of its own term before it starts a change."
+    zh: "一次只变更一个成员并不总是安全的。2015 年发现：前任留下未提交的变更，新 leader 又做另一个变更时，两者的多数派可以不相交。必须先提交一条本 term 的日志，再开始变更。"
+    en: "Changing one server at a time is not always safe, as was found in 2015. An old leader may leave an uncommitted change, and a new leader may make another one. The majorities of these two configurations might not overlap. A leader must commit an entry of its own term before it starts a change."
   why:
     zh: |
       两个变更来自同一个父配置，是“兄弟”，彼此差两个成员。父配置为 4 个：{1..5} 的多数可以是 1、4、5，
       {1,2,3} 的多数可以是 2、3。
       先在父配置的多数派上提交本 term 的一条，持有旧变更的节点就因日志旧而不能当选。这样的兄弟只在父配
       置是偶数时存在。
-      因此“一次一个就够了”不完整；no-op 顺带提交前任的变更是对的，但必须等它提交。
+      新 leader 的 no-op 会顺带提交前任的变更，所以必须等 no-op 提交之后再变更。
     en: |
       Both changes start from the same parent configuration. So the two new configurations are siblings and
       differ by two members. Take a parent with 4 members. In {1..5}, nodes 1, 4 and 5 are a majority. In
@@ -25,8 +25,8 @@ question:
       Suppose an entry of the new term is committed on a majority of the parent. Then the node with the old
       change cannot win an election, because its log is older. Siblings with disjoint majorities exist only if
       the parent has an even size.
-      So the rule "one at a time is enough" is incomplete. It is true that the no-op commits the previous
-      leader's change. But the leader has to wait until the no-op is committed.
+      The no-op of a new leader also commits the previous leader's change, so the leader has to wait until the
+      no-op is committed.
   sources: ["Ongaro, raft-dev, July 2015", "braft issue 182"]
 system:
   use: raftkv

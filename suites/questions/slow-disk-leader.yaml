@@ -8,7 +8,7 @@ question:
   zh: "一个节点的磁盘很慢（fail-slow）会怎样？"
   en: "What does one slow disk do?"
   answer:
-    zh: "慢的是 follower：几乎没有影响。慢的是 leader：取决于实现，看 sync 会不会挡住心跳。自带的节点心跳照发，所以不会换 leader；若它先写盘再发送，所有写都变慢，直到它主动下台或转移。在 etcd 里，sync 超过选举超时就会换 leader，较短的只是让写变慢。"
+    zh: "follower 的磁盘变慢几乎没有影响。慢的是 leader：取决于实现，看 sync 会不会挡住心跳。自带的节点心跳照发，所以不会换 leader；若它先写盘再发送，所有写都变慢，直到它主动下台或转移。在 etcd 里，sync 超过选举超时就会换 leader，较短的只是让写变慢。"
     en: "A slow disk on a follower has almost no effect. On the leader, it depends on the implementation: does a sync hold up its heartbeats? The bundled node keeps sending them, so it is not replaced. If it writes before it sends, every write is slow until it steps down or transfers leadership. In etcd, a sync that outlasts the election timeout gets the leader replaced, and a shorter one only slows writes down."
   why:
     zh: |

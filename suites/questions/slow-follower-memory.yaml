@@ -10,8 +10,8 @@ question:
   zh: "一个 follower 很慢或卡住了，leader 的内存会被撑爆吗？"
   en: "One follower is very slow or stands still. Does the leader run out of memory?"
   answer:
-    zh: "给每个 follower 的在途消息设上限就不会；不设，没送出去的日志条目全堆在 leader 的内存里，换了 leader 也一样。"
-    en: "Not if you limit the data in flight to each follower. Without a limit, all entries that the follower has not accepted pile up in the leader's memory. After a leader change, the same happens to the next leader."
+    zh: "很慢的 follower 可能耗尽 leader 的内存，除非给每个 follower 的在途消息设上限；不设上限，没送出去的日志条目全堆在 leader 的内存里，换了 leader 也一样。"
+    en: "A slow follower can exhaust the leader's memory, unless you limit the data in flight to each follower. Without a limit, all entries that the follower has not accepted pile up in the leader's memory. After a leader change, the same happens to the next leader."
   why:
     zh: |
       写只要多数确认，所以慢的 follower 不会让客户端慢下来，堆积没有自然的尽头。

@@ -9,8 +9,8 @@ question:
   zh: "写时复制的缺点和其它解决方案：做快照会影响正常日志同步吗？"
   en: "Does taking a snapshot hold up replication, and what does copy-on-write cost?"
   answer:
-    zh: "在主线程里写一个大状态会停住心跳，超过选举超时就会换 leader。用共享结构的后台副本或 fork；fork 复制页表会有短停顿，写多时内存最多近两倍。"
-    en: "Writing a large state on the main thread stops heartbeats. If that lasts longer than the election timeout, the leader is replaced. You can avoid this with fork, or with a background copy that shares structure. With fork, copying page tables causes a short pause, and writes can raise memory use to nearly twice as much."
+    zh: "在主线程里写一个大快照会停住心跳，超过选举超时就会换 leader。用共享结构的后台副本或 fork；fork 复制页表会有短停顿，写多时内存最多近两倍。"
+    en: "Writing a large snapshot on the main thread stops heartbeats. If that lasts longer than the election timeout, the leader is replaced. You can avoid this with fork, or with a background copy that shares structure. With fork, copying page tables causes a short pause, and writes can raise memory use to nearly twice as much."
   why:
     zh: |
       这是可用性问题，不影响安全：被换下的 leader 恢复后变成 follower。

@@ -10,8 +10,8 @@ question:
   zh: "日志压缩流程、快照结构：快照里必须有什么？"
   en: "What must a snapshot contain?"
   answer:
-    zh: "状态机的状态、最后包含的 index 和 term、那个位置的成员配置、客户端会话表。状态是主体，只记日志元数据是不够的。"
-    en: "It must contain the state of the state machine and the last included index and term. It also needs the configuration at that index and the client sessions. The state is the main part. Log metadata alone is not enough."
+    zh: "快照必须包含状态机的状态、最后包含的 index 和 term、那个位置的成员配置、客户端会话表。"
+    en: "A snapshot must contain the state of the state machine and the last included index and term. It also needs the configuration at that index and the client sessions."
   why:
     zh: |
       没有配置：从快照恢复的节点退回最初的成员，可能凑成另一个多数派。没有会话：重试在它上面执行两次，

@@ -10,8 +10,8 @@ question:
   zh: "快照在磁盘上或传输中损坏了怎么办？"
   en: "What if a snapshot is damaged on disk or on its way?"
   answer:
-    zh: "有校验和就能发现：传输中的重传，磁盘上的拒绝加载并向 leader 重新要。没有校验，坏的一位就成了这个副本的状态。怎样恢复取决于实现：节点可能退回较旧的快照加日志，也可能起不来。"
-    en: "A checksum detects the damage. A snapshot that was damaged in transit is sent again. One that was damaged on disk is refused and fetched from the leader. Without a checksum, the flipped bit becomes part of this replica's state. Recovery depends on the implementation: a node may fall back on an older snapshot and its log, or stay down."
+    zh: "快照损坏要靠校验和才能发现：传输中的重传，磁盘上的拒绝加载并向 leader 重新要。没有校验，坏的一位就成了这个副本的状态。怎样恢复取决于实现：节点可能退回较旧的快照加日志，也可能起不来。"
+    en: "A damaged snapshot is detected only if it has a checksum. A snapshot that was damaged in transit is sent again. One that was damaged on disk is refused and fetched from the leader. Without a checksum, the flipped bit becomes part of this replica's state. Recovery depends on the implementation: a node may fall back on an older snapshot and its log, or stay down."
   why:
     zh: |
       快照取代了日志，加载之后没有别的东西可以对照，这个副本会一直带着错误，直到它当上 leader 把错误回

@@ -9,8 +9,8 @@ question:
   zh: "Raft算法-快照存储需要注意什么？"
   en: "What must you get right when you store a snapshot?"
   answer:
-    zh: "写临时文件，fsync，改名，fsync 目录。直接覆盖旧快照，或改名前不 fsync，崩溃后可能两份都不可用。"
-    en: "Write a temporary file, fsync it, rename it, and fsync the directory. Do not overwrite the old snapshot in place, and do not rename before the fsync. Otherwise a crash may leave neither snapshot usable."
+    zh: "安全地保存快照的步骤是：写临时文件，fsync，改名，fsync 目录。直接覆盖旧快照，或改名前不 fsync，崩溃后可能两份都不可用。"
+    en: "To store a snapshot safely, write a temporary file, fsync it, rename it, and fsync the directory. Do not overwrite the old snapshot in place, and do not rename before the fsync. Otherwise a crash may leave neither snapshot usable."
   why:
     zh: |
       改名是原子的，但只对目录项；没有 fsync 的内容在掉电后可能是空的或一半。

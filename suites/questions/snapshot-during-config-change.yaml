@@ -10,8 +10,8 @@ question:
   zh: "成员变更进行中安装快照或压缩日志，安全吗？"
   en: "Is it safe to install a snapshot, or to compact, in the middle of a membership change?"
   answer:
-    zh: "快照必须带有它那个位置的配置，并且不能压缩掉未提交的配置条目；这样才安全。否则装了快照的节点会按错误的成员计数。"
-    en: "Yes, on two conditions. The snapshot must carry the configuration at its own index, and an uncommitted configuration entry must never be compacted. Otherwise the node that installs the snapshot counts majorities with the wrong members."
+    zh: "在成员变更期间安装快照或压缩日志，满足两个条件才安全：快照带有它那个位置的配置，并且不压缩掉未提交的配置条目。否则装了快照的节点会按错误的成员计数。"
+    en: "Installing a snapshot or compacting the log during a membership change is safe on two conditions. The snapshot must carry the configuration at its own index, and an uncommitted configuration entry must never be compacted. Otherwise the node that installs the snapshot counts majorities with the wrong members."
   why:
     zh: |
       快照里应当是“已应用位置”的配置，而不是日志里最新的：最新的可能还会被截断。

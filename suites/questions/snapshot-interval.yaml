@@ -10,7 +10,7 @@ question:
   zh: "什么时候更新快照以及同步快照，谁来判断是否更新快照以及如何判断"
   en: "When is a snapshot taken or sent, and who decides?"
   answer:
-    zh: "每个节点自己决定何时做，常用的标准是日志长到上一个快照大小的某个倍数；leader 只决定何时向落后的 follower 发送。"
+    zh: "每个节点自己决定何时做快照，常用的标准是日志长到上一个快照大小的某个倍数；leader 只决定何时向落后的 follower 发送。"
     en: "Each node decides for itself when to take a snapshot. Usually it does so when its log is larger than the last snapshot by some factor. The leader only decides when to send a snapshot to a follower that lags."
   why:
     zh: |

@@ -9,8 +9,8 @@ question:
   zh: "如果有个节点落后其他节点很多日志，raft怎么处理？"
   en: "A node is far behind the others: what does Raft do?"
   answer:
-    zh: "缺的日志还在就发日志；已被压缩掉就发快照，再从快照之后继续发日志。"
-    en: "If the leader still has the missing entries, it sends them. If they were compacted, it sends a snapshot and then the entries after it."
+    zh: "节点落后很多时，它缺的日志若还在，leader 就发日志；已被压缩掉就发快照，再从快照之后继续发日志。"
+    en: "A node that is far behind gets the missing entries from the leader, if the leader still has them. If they were compacted, the leader sends a snapshot and then the entries after it."
   why:
     zh: |
       leader 发现 nextIndex 不大于自己保留的第一条时改发快照。快照之后保留一段日志，使稍慢的 follower

@@ -8,8 +8,8 @@ question:
   zh: "为什么只能对已提交的日志做快照？"
   en: "Why may only committed entries go into a snapshot?"
   answer:
-    zh: "因为快照取代了日志，不能再回滚；未提交的日志可能被新 leader 覆盖。准确地说，快照到“已应用”的位置为止。"
-    en: "A snapshot replaces the log and cannot be rolled back, but uncommitted entries may still be overwritten. To be exact, a snapshot covers the entries up to the last applied one."
+    zh: "把未提交的日志放进快照是不安全的。快照取代了日志，不能再回滚；未提交的日志可能被新 leader 覆盖。准确地说，快照到“已应用”的位置为止。"
+    en: "Putting uncommitted entries into a snapshot is unsafe. A snapshot replaces the log and cannot be rolled back, but uncommitted entries may still be overwritten. To be exact, a snapshot covers the entries up to the last applied one."
   why:
     zh: |
       若把未提交的尾部也做进快照，新 leader 发来不同的日志时，这个节点已经没有可以截断的东西，状态从此

@@ -10,8 +10,8 @@ question:
   zh: "传输快照被中断、或者两个快照的分块混在一起怎么办？"
   en: "What if the transfer of a snapshot is interrupted, or parts of two snapshots are mixed?"
   answer:
-    zh: "每块带快照的标识和偏移，收完整体校验；换了 leader、term 或快照就重新开始。不校验就拼接，会得到一个从未存在过的状态。"
-    en: "Each chunk carries the snapshot's identity and an offset, and the receiver verifies the whole snapshot. If the leader, term or snapshot changes, the transfer starts again. Joining chunks without these checks produces a state that never existed."
+    zh: "只要每块都带快照的标识和偏移，收完后整体校验，快照传输中断就是安全的；换了 leader、term 或快照就重新开始。不校验就拼接，会得到一个从未存在过的状态。"
+    en: "An interrupted transfer of a snapshot is safe if each chunk carries the snapshot's identity and an offset, and the receiver verifies the whole snapshot. If the leader, term or snapshot changes, the transfer starts again. Joining chunks without these checks produces a state that never existed."
   why:
     zh: |
       块可能丢失、重复、乱序，接收者可能中途崩溃；临时文件在校验通过之前不能被当作快照。

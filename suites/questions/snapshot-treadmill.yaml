@@ -10,8 +10,8 @@ question:
   zh: "写得太快，follower 装完快照时所需的日志又被压缩了，会怎样？"
   en: "Writes are so fast that a follower's snapshot is out of date when it has arrived: what then?"
   answer:
-    zh: "它永远追不上，一直收快照。正在给某个 follower 传快照时，要保留之后的日志，或限制写入速度。"
-    en: "The follower never catches up, and loads one snapshot after another. While a snapshot is being sent, keep the log entries that follow it, or slow writes down."
+    zh: "写入快到快照一传完就过时，follower 就永远追不上，一直收快照。正在给某个 follower 传快照时，要保留之后的日志，或限制写入速度。"
+    en: "If writes outrun the transfer of a snapshot, the follower never catches up, and loads one snapshot after another. While a snapshot is being sent, keep the log entries that follow it, or slow writes down."
   why:
     zh: |
       集群仍然安全，其余节点照常服务，但少了一份副本，再坏一个就可能停住。

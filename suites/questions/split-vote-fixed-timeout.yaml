@@ -9,18 +9,15 @@ question:
   zh: "为什么要随机超时？不随机选举超时会有什么问题"
   en: "Why randomised election timeouts; what goes wrong without them?"
   answer:
-    zh: "超时相同的节点会一起参选、各投自己，谁也得不到多数，而且下一轮还会这样。随机让通常只有一个先超时。它只影响活性，不影响安全。"
-    en: "Nodes with equal timeouts become candidates together and vote for themselves. No candidate gets a majority, and this repeats again and again. With random timeouts, one node is usually first. This affects only liveness."
+    zh: "选举超时相同的节点会一起参选、各投自己，谁也得不到多数，而且下一轮还会这样。随机让通常只有一个先超时。它只影响活性，不影响安全。"
+    en: "Nodes with equal election timeouts become candidates together and vote for themselves. No candidate gets a majority, and this repeats again and again. With random timeouts, one node is usually first. This affects only liveness."
   why:
     zh: |
-      随机的是选举超时本身，每次重置都重新抽取；不是“心跳加随机值”，心跳是定期的，也不是超时之后再随机
-      等一段。
+      随机的是选举超时本身，每次重置都重新抽取；心跳则是定期的。
       论文图 16：没有随机时选举总是超过 10 秒；加 5 毫秒的随机，中断时间的中位数是 287 毫秒。
       真实进程自带抖动，所以比较的是与随机情形的倍数，而不是某个固定的秒数。
     en: |
-      The election timeout itself is random, and a node picks a new value at each reset. It is not the
-      heartbeat interval plus a random value, because heartbeats are regular. It is not a random wait after
-      the timeout either.
+      The election timeout itself is random, and a node picks a new value at each reset. Heartbeats are regular.
       In figure 16 of the paper, elections without randomness consistently took longer than 10 s. With 5 ms of
       randomness, the median downtime was 287 ms.
       Real processes have some jitter of their own. So the test looks at the ratio to the random case, and not

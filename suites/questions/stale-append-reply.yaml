@@ -9,8 +9,8 @@ question:
   zh: "leader 收到自己早先任期里的成功回复，可以推进 matchIndex 吗？"
   en: "May a leader advance matchIndex on a success reply that answers a request from its own earlier leadership?"
   answer:
-    zh: "不可以。那之后 follower 的日志可能已被截断，按旧回复计数会把没有多数副本的日志当作已提交。"
-    en: "No. The follower's log may have been truncated since then. If the leader counts the old reply, it treats an entry as committed although no majority has it."
+    zh: "根据以前 term 的请求的回复推进 matchIndex 是不安全的。那之后 follower 的日志可能已被截断，按旧回复计数会把没有多数副本的日志当作已提交。"
+    en: "Advancing matchIndex on a reply to a request of an earlier term is unsafe. The follower's log may have been truncated since then. If the leader counts the old reply, it treats an entry as committed although no majority has it."
   why:
     zh: |
       同一个节点在 term 3 和 term 5 都当 leader，中间 term 4 的 leader 截断过那个 follower。term 3 的

@@ -9,8 +9,8 @@ question:
   zh: "传输快照：收到一个迟到的旧快照怎么办？"
   en: "What should a follower do with a snapshot that arrives late?"
   answer:
-    zh: "若它不比自己已提交的位置新，就忽略；若自己的日志在快照末尾处相符，就保留其后的日志。否则会撤回已经确认过的日志。"
-    en: "The follower should ignore the snapshot if it is not newer than its own commit index. If its log matches at the snapshot's last entry, it should keep the entries after that one. Otherwise it takes back entries that it has acknowledged."
+    zh: "迟到的快照若不比 follower 已提交的位置新，follower 就应当忽略它；若自己的日志在快照末尾处相符，就保留其后的日志。否则会撤回已经确认过的日志。"
+    en: "A follower should ignore a snapshot that arrives late if it is not newer than its own commit index. If its log matches at the snapshot's last entry, it should keep the entries after that one. Otherwise it takes back entries that it has acknowledged."
   why:
     zh: |
       快照消息也可能迟到：发出之后，follower 已通过日志追到更后面并确认，这些确认已计入提交。

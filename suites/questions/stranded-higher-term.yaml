@@ -10,8 +10,8 @@ question:
   zh: "回来的节点 term 比 leader 高，既拒绝 leader 又选不上，会一直掉队吗？"
   en: "A node returns with a larger term than the leader's: it refuses the leader and is ignored when it campaigns. Is it stranded?"
   answer:
-    zh: "有 stickiness 或 CheckQuorum 而实现考虑不周时会：集群带着少一个节点运行，再坏一个就停。它应当用更高的 term 回答 leader，让 leader 让出后重选。"
-    en: "Yes, if a naive implementation uses stickiness or CheckQuorum. The cluster then runs one node short, and the next failure stops it. The node should answer the leader with its higher term. The leader then steps down, and an election follows."
+    zh: "启用了 stickiness 或 CheckQuorum 而实现考虑不周时，带着更大 term 回来的节点会一直无法归队：集群带着少一个节点运行，再坏一个就停。它应当用更高的 term 回答 leader，让 leader 让出后重选。"
+    en: "A node that returns with a larger term than the leader's can stay stranded, if a naive implementation uses stickiness or CheckQuorum. The cluster then runs one node short, and the next failure stops it. The node should answer the leader with its higher term. The leader then steps down, and an election follows."
   why:
     zh: |
       它的投票请求被忽略，因为别人听得到 leader；leader 的追加被它拒绝，因为 term 低。

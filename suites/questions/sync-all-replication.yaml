@@ -8,8 +8,8 @@ question:
   en: "What is wrong with replication that waits for all replicas?"
   zh: "同步复制（等待所有副本）有什么问题？"
   answer:
-    en: "One slow or dead replica stops all writes, so each added replica lowers availability. To continue without it, the others must agree on which nodes are still replicas. That is a consensus problem again."
-    zh: "一个副本变慢或宕机，所有写都会停下，所以副本越多可用性越低。要绕过它继续写，其余节点必须就“谁还是副本”达成一致，这又是共识。"
+    en: "If writes wait for all replicas, one slow or dead replica stops all writes, so each added replica lowers availability. To continue without it, the others must agree on which nodes are still replicas. That is a consensus problem again."
+    zh: "写入要等所有副本确认时，一个副本变慢或宕机，所有写都会停下，所以副本越多可用性越低。要绕过它继续写，其余节点必须就“谁还是副本”达成一致，这又是共识。"
   why:
     en: |
       A write that waits for all replicas is as slow as the slowest one. It also needs all of them to be

@@ -8,18 +8,18 @@ question:
   zh: "raft term id 有什么用"
   en: "What is the term good for?"
   answer:
-    zh: "它是 Raft 的逻辑时钟：给 leader 排先后，挡住旧 leader，并说明两条冲突的日志哪条更新。不检查 term，旧 leader 会覆盖已提交的日志。"
+    zh: "term 是 Raft 的逻辑时钟：给 leader 排先后，挡住旧 leader，并说明两条冲突的日志哪条更新。不检查 term，旧 leader 会覆盖已提交的日志。"
     en: "The term is Raft's logical clock. It orders leaders, fences off old ones, and tells which of two conflicting entries is newer. Without the term check, an old leader overwrites committed entries."
   why:
     zh: |
       被隔离的旧 leader 不知道已有新 leader。它恢复后发来的 AppendEntries 带着旧 term，拒绝它就是唯一
       的防线。
-      “脑裂主要靠 term 解决”只说对了一部分：还需要一个 term 一票，以及任意两个多数派相交。并且它只管
+      单靠 term 防不住脑裂：还需要一个 term 一票，以及任意两个多数派相交。并且它只管
       写；旧 leader 上没有确认过的本地读仍可能是旧值。
     en: |
       An old leader that was cut off does not know about its successor. When it returns, its AppendEntries
       carry an old term. Refusing them is the only protection.
-      "Split brain is solved by the term" is only partly true. You also need one vote per term and overlapping
+      The term alone does not prevent split brain. You also need one vote per term and overlapping
       majorities. And the term protects only writes. A local read at the old leader can still be stale.
   sources: ["paper 5.1", "thesis 3.3"]
 system:

@@ -8,7 +8,7 @@ question:
   zh: "一个节点的 term 被改成极大的值（接近整数上限）会怎样？"
   en: "What if a node's term is set to a huge value, near the largest integer?"
   answer:
-    zh: "大的 term 本身是安全的，只引起一次选举。到达上限时必须拒绝再加，不能回绕：回绕之后旧的 term 会显得更新。"
+    zh: "很大的 term 本身是安全的，只引起一次选举。到达上限时必须拒绝再加，不能回绕：回绕之后旧的 term 会显得更新。"
     en: "A large term is safe and costs one election. At the limit, a node must refuse to increment its term and must not wrap around. After a wraparound, old terms look newer."
   why:
     zh: |

@@ -9,8 +9,8 @@ question:
   zh: "带 TTL 的键按各副本自己的时钟过期，安全吗？"
   en: "Is it safe if keys with a time to live expire by each replica's own clock?"
   answer:
-    zh: "不安全：各副本在日志的不同位置让键过期，同一条命令结果不同，状态分歧。应由 leader 把时间写进日志，所有副本只按日志里的时间过期。"
-    en: "No. The replicas expire a key at different log positions, so the same command has different results and their states diverge. The leader should write its time into the log, and all replicas should use only that time."
+    zh: "让各副本按自己的时钟使键过期是不安全的：各副本在日志的不同位置让键过期，同一条命令结果不同，状态分歧。应由 leader 把时间写进日志，所有副本只按日志里的时间过期。"
+    en: "Letting keys expire by each replica's own clock is unsafe. The replicas expire a key at different log positions, so the same command has different results and their states diverge. The leader should write its time into the log, and all replicas should use only that time."
   why:
     zh: |
       状态机必须是确定的：时钟不是日志的一部分，重放日志的副本读到的又是另一个时刻。

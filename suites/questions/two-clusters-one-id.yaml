@@ -9,8 +9,8 @@ question:
   zh: "两个集群配置写错，一个节点连到了另一个集群，会怎样？"
   en: "Because of a wrong address, a node of one cluster talks to another cluster. What happens?"
   answer:
-    zh: "不检查集群标识就不安全：两段历史的 index 和 term 可能相同而内容不同，日志会混在一起。消息里带集群标识并拒绝不同的。"
-    en: "Without a check of the cluster id, this is unsafe. The two histories have different contents at the same indices and terms, and the logs get mixed. Put a cluster id in the messages, and refuse messages with a different id."
+    zh: "不检查集群标识时，节点误连到另一个集群是不安全的：两段历史的 index 和 term 可能相同而内容不同，日志会混在一起。消息里带集群标识并拒绝不同的。"
+    en: "A node that talks to another cluster by mistake is unsafe without a check of the cluster id. The two histories have different contents at the same indices and terms, and the logs get mixed. Put a cluster id in the messages, and refuse messages with a different id."
   why:
     zh: |
       Raft 只比较 (index, term)，它假设所有节点属于同一段历史。

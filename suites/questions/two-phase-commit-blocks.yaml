@@ -8,8 +8,8 @@ question:
   en: "What happens to the participants of a two-phase commit when its coordinator fails between the votes and the decision?"
   zh: "两阶段提交的协调者在投票之后、决定之前失效，参与者会怎样？"
   answer:
-    en: "A participant that voted yes can neither commit nor abort. It waits and keeps its locks until the coordinator returns. The solution is to keep the decision in a consensus log."
-    zh: "投了赞成票的参与者既不能提交也不能回滚，只能持锁等待协调者恢复。解决办法是把协调者的决定放进共识日志。"
+    en: "If the coordinator of a two-phase commit fails before its decision is known, a participant that voted yes can neither commit nor abort. It waits and keeps its locks until the coordinator returns. The solution is to keep the decision in a consensus log."
+    zh: "两阶段提交的协调者在宣布决定之前失效时，投了赞成票的参与者既不能提交也不能回滚，只能持锁等待协调者恢复。解决办法是把协调者的决定放进共识日志。"
   why:
     en: |
       The coordinator may have committed or aborted, and a participant cannot tell which.

@@ -7,11 +7,11 @@ name: unavailability-during-election
 question:
   group: B
   asked: [S0-101, S0-121, S0-095]
-  zh: "raft在选举时不能正常对外提供服务，这影响大吗？"
-  en: "There is no service during an election: does that matter?"
+  zh: "leader 崩溃会怎样，服务会中断多久？"
+  en: "What if the leader crashes, and how long does the outage last?"
   answer:
-    zh: "有影响：服务中断约一个选举超时加几次往返。论文的 150–300 ms 超时下是几百毫秒；etcd 默认 1–2 秒，TiKV 默认 10 秒以上。计划内的维护先转移 leader，只要约一次往返。"
-    en: "Yes. The outage lasts one election timeout plus a few round trips. That is a few hundred milliseconds with the paper's 150 to 300 ms. It is 1 to 2 s with etcd's defaults, and 10 s or more with TiKV's. A planned stop that transfers leadership first costs about one round trip."
+    zh: "leader 崩溃后，集群在选出新 leader 之前无法服务，但不会丢失已确认的写。服务中断约一个选举超时加几次往返。论文的 150–300 ms 超时下是几百毫秒；etcd 默认 1–2 秒，TiKV 默认 10 秒以上。计划内的维护先转移 leader，只要约一次往返。"
+    en: "When the leader crashes, there is no service until another node is elected, but no acknowledged write is lost. The outage lasts one election timeout plus a few round trips. That is a few hundred milliseconds with the paper's 150 to 300 ms. It is 1 to 2 s with etcd's defaults, and 10 s or more with TiKV's. A planned stop that transfers leadership first costs about one round trip."
   why:
     zh: |
       大部分时间花在“发现”上，所以缩短超时能缩短中断，但太短会引起不必要的选举。

@@ -15,14 +15,12 @@ question:
   why:
     zh: |
       follower 的 commitIndex 落后是常态。“没提交”和“提交了但没人告诉我”从它的角度无法区分。
-      选举限制保证当选者有所有已提交的日志，所以只要不丢弃，就不会丢。“leader 挂掉，没提交的都回滚”因
-      此是错的。
+      选举限制保证当选者有所有已提交的日志，所以只要不丢弃，就不会丢。
     en: |
       A follower's commitIndex is usually behind. It cannot tell "not committed" from "committed, but nobody
       told me".
       The election restriction makes sure that the winner has all committed entries. So it is enough that the
-      winner discards nothing. It is therefore wrong to say that all uncommitted entries are rolled back when
-      a leader dies.
+      winner discards nothing.
   sources: ["paper 5.4", "thesis 3.6"]
 system:
   use: raftkv

@@ -10,8 +10,8 @@ question:
   zh: "怎么判断log是最新的"
   en: "How is a log judged to be as up to date as another?"
   answer:
-    zh: "先比最后一条日志的 term，大的新；term 相同再比 index；完全相同也要投票。"
-    en: "The log whose last entry has the higher term is newer. If those terms are equal, the longer log is newer. A candidate with an equal log also gets the vote."
+    zh: "比较两份日志的新旧时，先比最后一条日志的 term，大的新；term 相同再比 index；完全相同也要投票。"
+    en: "Of two logs, the one whose last entry has the higher term is newer. If those terms are equal, the longer log is newer. A candidate with an equal log also gets the vote."
   why:
     zh: |
       只比长度会选出长而旧的日志，丢掉已提交的；只比 term 会选出同一 term 里较短的日志，同样不安全。

@@ -9,8 +9,8 @@ question:
   zh: "选举时不首先投给自己呢？"
   en: "What if a candidate does not vote for itself first?"
   answer:
-    zh: "不投给自己是安全的，但少一票，能容忍的失效少一个。算上自己的票却不记录 votedFor 则不安全：它还会把票投给别人。"
-    en: "Not voting for itself is safe, but it costs a vote, so the cluster tolerates one failure fewer. Counting its own vote without recording it is unsafe. The candidate may then give the same vote to another node."
+    zh: "候选人不投给自己是安全的，但少一票，能容忍的失效少一个。算上自己的票却不记录 votedFor 则不安全：它还会把票投给别人。"
+    en: "A candidate that does not vote for itself is safe, but it lacks a vote, so the cluster tolerates one failure fewer. Counting its own vote without recording it is unsafe. The candidate may then give the same vote to another node."
   why:
     zh: |
       3 个节点里不投自己，就需要另外两个都活着，一个失效也不能容忍。所以投自己是为了可用性。

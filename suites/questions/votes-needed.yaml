@@ -8,8 +8,8 @@ question:
   zh: "raft在集群规模3个、4个节点的情况下，分别需要几个节点同意，才能选出leader"
   en: "With 3 and with 4 nodes, how many must agree to elect a leader?"
   answer:
-    zh: "3 个节点要 2 票，4 个节点要 3 票：⌊n/2⌋+1，包括候选人自己的一票，n 是配置中的投票成员数。"
-    en: "2 of 3 nodes must agree, and 3 of 4. The rule is floor(n/2)+1, including the candidate's own vote. Here n is the number of voting members in the configuration."
+    zh: "选出 leader 需要多数票，3 个节点要 2 票，4 个节点要 3 票：⌊n/2⌋+1，包括候选人自己的一票，n 是配置中的投票成员数。"
+    en: "Electing a leader takes the votes of 2 of 3 nodes, or of 3 of 4. The rule is floor(n/2)+1, including the candidate's own vote. Here n is the number of voting members in the configuration."
   why:
     zh: |
       分母是配置里的成员，不是当前活着的成员；否则分区的两边都能自称多数。

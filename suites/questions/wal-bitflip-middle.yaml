@@ -9,8 +9,8 @@ question:
   zh: "日志中间有一条记录损坏，可以从那里截断吗？"
   en: "A record in the middle of the log is damaged: may the node truncate there?"
   answer:
-    zh: "不可以。中间的记录以及其后的都可能已确认并提交，截断等于忘记承诺。应当拒绝启动，再从其他节点重建。实际怎样取决于实现：它得有校验和，而有的存储会丢掉损坏的日志照常启动。"
-    en: "No. That record and the later ones may be acknowledged and committed. A node that truncates them breaks its promise to keep them. It should refuse to start, and you should rebuild it from the other nodes. What happens depends on the implementation: it needs checksums, and some stores drop the damaged entries and start anyway."
+    zh: "从日志中间损坏的记录处截断是不安全的。中间的记录以及其后的都可能已确认并提交，截断等于忘记承诺。应当拒绝启动，再从其他节点重建。实际怎样取决于实现：它得有校验和，而有的存储会丢掉损坏的日志照常启动。"
+    en: "Truncating the log at a damaged record in its middle is unsafe. That record and the later ones may be acknowledged and committed. A node that truncates them breaks its promise to keep them. It should refuse to start, and you should rebuild it from the other nodes. What happens depends on the implementation: it needs checksums, and some stores drop the damaged entries and start anyway."
   why:
     zh: |
       只有最后一条写了一半的记录可以截掉，因为写它时还没有确认。中间的坏记录后面还有完好的记录，说明它

@@ -10,8 +10,8 @@ question:
   zh: "日志末尾写了一半的记录一定没有确认过吗？"
   en: "Was a torn last record certainly never acknowledged?"
   answer:
-    zh: "如果是写到一半崩溃，是的，可以截掉。如果它已 fsync 并确认、后来才损坏，就不是；两者从文件上看是一样的。"
-    en: "Yes, if the node crashed in the middle of the write. Then it may truncate the record. No, if the record was synced, acknowledged and damaged later. Both cases look the same in the file."
+    zh: "日志最后一条残缺的记录若是写到一半时崩溃留下的，就从未被确认，可以截掉。若它已 fsync 并确认、后来才损坏，截掉就不安全；两者从文件上看是一样的。"
+    en: "A torn last record of the log may be truncated if the node crashed in the middle of writing it, because it was never acknowledged. Truncating it is unsafe if it was synced, acknowledged and damaged later. Both cases look the same in the file."
   why:
     zh: |
       要区分它们，需要另外一个落盘的标记，说明 fsync 已经到过哪里。

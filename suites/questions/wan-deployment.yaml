@@ -9,8 +9,8 @@ question:
   zh: "假设要将系统部署到分布在世界各地的不同数据中心，与单数据中心版本相比，多数据中心的 Raft 需要做哪些更改？为什么？"
   en: "From one data centre to data centres all over the world: what must change in Raft, and why?"
   answer:
-    zh: "必须改的只有时间参数：广播时间大了约百倍，选举超时和心跳要随之放大，否则选票没回来就又超时。安全不依赖时间，协议不用改。"
-    en: "Only the timing must change. Broadcast time grows about a hundredfold, so election timeouts and heartbeat intervals must grow with it. Otherwise candidates time out before their votes arrive. Safety does not depend on timing."
+    zh: "把 Raft 部署到全球多个机房时，必须改的只有时间参数：广播时间大了约百倍，选举超时和心跳要随之放大，否则选票没回来就又超时。安全不依赖时间，协议不用改。"
+    en: "To run Raft across distant data centres, only its timing must change. Broadcast time grows about a hundredfold, so election timeouts and heartbeat intervals must grow with it. Otherwise candidates time out before their votes arrive. Safety does not depend on timing."
   why:
     zh: |
       其余是性能：写延迟约等于到最近多数派的往返，所以要把 leader 放在合适的地方，用批处理和流水线，读

@@ -8,7 +8,7 @@ question:
   zh: "Raft算法什么场景下需要witnesses节点？"
   en: "When are witness nodes needed, and what must a witness remember?"
   answer:
-    zh: "想用两份数据容忍一个失效时，第三个节点只投票而不存状态机。但它必须持久化自己确认过的日志（至少 index 和 term），否则会投票给缺少已提交日志的节点。"
+    zh: "想用两份数据容忍一个失效时，需要一个 witness：第三个节点只投票而不存状态机。但它必须持久化自己确认过的日志（至少 index 和 term），否则会投票给缺少已提交日志的节点。"
     en: "You need a witness when two copies of the data must tolerate one failure. It is a third node that votes but has no state machine. It must durably store the entries it acknowledged (at least their index and term). Otherwise it votes for a node that lacks committed entries."
   why:
     zh: |

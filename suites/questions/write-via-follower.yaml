@@ -9,7 +9,7 @@ question:
   zh: "写操作一定是写 Leader 吗？"
   en: "Must a write always go to the leader?"
   answer:
-    zh: "可以发给任何节点，它重定向或转发；但排序和提交都由 leader 做。转发增加了一个会重试的环节，所以更需要去重。"
+    zh: "写请求可以发给任何节点，它重定向或转发；但排序和提交都由 leader 做。转发增加了一个会重试的环节，所以更需要去重。"
     en: "You may send a write to any node, which redirects or forwards it. But only the leader orders and commits it. Forwarding adds another party that retries requests, so deduplication matters even more."
   why:
     zh: |

@@ -9,8 +9,8 @@ question:
   zh: "leader 进程停顿 10 秒后继续运行，排队的请求会怎样？"
   en: "A leader is stopped for 10 s and goes on: what becomes of the requests in its queue?"
   answer:
-    zh: "它醒来还以为自己是 leader。写凑不齐多数，不会确认；读若经过确认就不会答错，本地读会给出旧值。"
-    en: "The leader wakes up and still believes that it leads. Its writes reach no majority, so they are not acknowledged. Reads that it confirms first do not return wrong values. Local reads are stale."
+    zh: "长时间停顿的 leader 醒来后还以为自己是 leader。写凑不齐多数，不会确认；读若经过确认就不会答错，本地读会给出旧值。"
+    en: "A leader that resumes after a long pause still believes that it leads. Its writes reach no majority, so they are not acknowledged. Reads that it confirms first do not return wrong values. Local reads are stale."
   why:
     zh: |
       停顿对进程是看不见的：检查过的条件在醒来后可能早已过期，所以租约要在读到达之后、对每次读检查。

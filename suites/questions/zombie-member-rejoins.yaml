@@ -9,8 +9,8 @@ question:
   zh: "已被移除的节点带着旧数据重新启动会怎样？"
   en: "A removed node restarts with its old data and its old list of members: what happens?"
   answer:
-    zh: "它以为自己还是成员，会参选干扰集群，PreVote 或 stickiness 能挡住。若一个现任成员的数据也回到从前，几个旧成员就能凑成从前的多数，这不安全。"
-    en: "It believes that it is still a member, and campaigns. PreVote or stickiness stops that. If a current member also goes back to old data, the old members form a majority of the old configuration. That is unsafe."
+    zh: "已被移除的节点带着旧数据重启后，会以为自己还是成员，会参选干扰集群，PreVote 或 stickiness 能挡住。若一个现任成员的数据也回到从前，几个旧成员就能凑成从前的多数，这不安全。"
+    en: "A removed node that restarts with its old data believes that it is still a member, and campaigns. PreVote or stickiness stops that. If a current member also goes back to old data, the old members form a majority of the old configuration. That is unsafe."
   why:
     zh: |
       只要还有一个看到了移除的成员挡着，旧成员就到不了多数：它的日志更新，不会把票投给它们。真正危险的是

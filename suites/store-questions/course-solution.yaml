@@ -6,8 +6,8 @@ question:
   zh: "课程实验（6.824、Maelstrom）里写的 Raft 怎么测试？"
   en: "How do I test the Raft that I wrote for a course (6.824, Maelstrom)?"
   answer:
-    zh: "把它作为真实进程运行，再检查客户端看到的结果。这个实现在读走日志时通过；leader 直接读本地状态时就会出错。"
-    en: "Run it as real processes and check the results that clients see. This solution passes when reads go through the log. It fails if the leader reads its local state."
+    zh: "测试课程作业里写的 Raft，可以把它作为真实进程运行，再检查客户端看到的结果。这个实现在读走日志时通过；leader 直接读本地状态时就会出错。"
+    en: "To test the Raft that you wrote for a course, run it as real processes and check the results that clients see. This solution passes when reads go through the log. It fails if the leader reads its local state."
   why:
     zh: |
       Maelstrom 程序不用修改：`raftcheck init --from maelstrom`。6.824 的实现用的是模拟网络，

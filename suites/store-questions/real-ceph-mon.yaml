@@ -6,8 +6,8 @@ question:
   zh: "工程中的 Paxos：分区和崩溃下，Ceph monitor 会丢写吗？"
   en: "Paxos in practice: do Ceph's monitors keep their writes under partitions and kills?"
   answer:
-    zh: "这些实验里没有丢失已确认的写。monitor 重新选出法定人数期间，写会暂停。"
-    en: "No acknowledged write is lost in these runs. Writes stop while the monitors elect a new quorum."
+    zh: "在这些分区和杀进程的实验里，Ceph 的 monitor 没有丢失已确认的写。monitor 重新选出法定人数期间，写会暂停。"
+    en: "Ceph's monitors lose no acknowledged write under the partitions and kills of these runs. Writes stop while the monitors elect a new quorum."
   why:
     zh: |
       monitor 先选出 leader，由它每次提议一批修改。和 Raft 一样，修改需要多数派。

@@ -6,8 +6,8 @@ question:
   zh: "follower 落后或 leader 被隔离时，etcd 还能读到最新值吗？"
   en: "Does etcd return the latest value while a follower lags or the leader is cut off?"
   answer:
-    zh: "默认的线性一致读可以，PreVote 开或关都一样。serializable 读可能返回旧值。"
-    en: "A default read does, with and without PreVote. A serializable read can return a stale value."
+    zh: "follower 落后或 leader 被隔离时，etcd 默认的线性一致读仍返回最新值，PreVote 开或关都一样。serializable 读可能返回旧值。"
+    en: "A default read of etcd returns the latest value while a follower lags or the leader is cut off, with and without PreVote. A serializable read can return a stale value."
   why:
     zh: |
       默认读先向 leader 要 read index，并由多数派确认。serializable 读只看本地状态。

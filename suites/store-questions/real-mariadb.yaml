@@ -6,8 +6,8 @@ question:
   zh: "MariaDB 的异步、半同步复制和日志能保证什么？"
   en: "What do the replicas and the logs of MariaDB guarantee?"
   answer:
-    zh: "不论异步还是半同步，从库都可能返回旧值。主库只有在提交时刷盘，掉电才不丢已提交的数据。"
-    en: "A replica can return stale values, with both asynchronous and semi-synchronous replication. The primary's commits survive a power failure only if it syncs its logs."
+    zh: "不论异步还是半同步，MariaDB 的从库都可能返回旧值。主库只有在提交时刷盘，掉电才不丢已提交的数据。"
+    en: "A replica of MariaDB can return stale values, with both asynchronous and semi-synchronous replication. The primary's commits survive a power failure only if it syncs its logs."
   why:
     zh: |
       半同步提交只等一个从库收到日志，不等任何从库应用它。

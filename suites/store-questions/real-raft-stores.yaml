@@ -6,8 +6,8 @@ question:
   zh: "NATS JetStream、RabbitMQ 这类系统用了 Raft，就一定安全吗？"
   en: "Is a store safe because it uses Raft, such as NATS JetStream or RabbitMQ?"
   answer:
-    zh: "不一定。Raft 只保护经过日志的操作。RabbitMQ 的仲裁队列在节点被杀之后不丢已确认的消息，但 NATS 的 direct 读可能读到旧值。"
-    en: "No. Raft protects only the calls that go through its log. RabbitMQ's quorum queues keep confirmed messages after nodes are killed. But direct reads in NATS can be stale."
+    zh: "用了 Raft 的存储不一定就安全。Raft 只保护经过日志的操作。RabbitMQ 的仲裁队列在节点被杀之后不丢已确认的消息，但 NATS 的 direct 读可能读到旧值。"
+    en: "Using Raft does not by itself make a store safe. Raft protects only the calls that go through its log. RabbitMQ's quorum queues keep confirmed messages after nodes are killed. But direct reads in NATS can be stale."
   why:
     zh: |
       怎么读、在哪里比较、何时刷盘，都由各个系统自己决定。suites/stores 里有更多例子，

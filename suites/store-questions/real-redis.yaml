@@ -6,8 +6,8 @@ question:
   zh: "Redis 加 Sentinel 会丢已确认的写吗？WAIT 和 AOF 有用吗？"
   en: "Can Redis with Sentinel lose acknowledged writes, and do WAIT and the AOF help?"
   answer:
-    zh: "会。写到已被替换的 master 上的数据会丢，除非客户端用 WAIT 等副本。掉电会丢写，除非 `appendfsync` 是 `always`。"
-    en: "Yes. Writes to a replaced master are lost, unless the client waits for the replicas. A power failure loses writes, unless `appendfsync` is `always`."
+    zh: "使用 Sentinel 的 Redis 可能丢失已确认的写。写到已被替换的 master 上的数据会丢，除非客户端用 WAIT 等副本。掉电会丢写，除非 `appendfsync` 是 `always`。"
+    en: "Redis with Sentinel can lose acknowledged writes. Writes to a replaced master are lost, unless the client waits for the replicas. A power failure loses writes, unless `appendfsync` is `always`."
   why:
     zh: |
       master 先回答再复制。故障切换之后，旧 master 丢掉自己的数据，改从新 master 复制。

@@ -6,8 +6,8 @@ question:
   zh: "ZooKeeper 的读和写是线性一致的吗？"
   en: "Are the reads and writes of ZooKeeper linearizable?"
   answer:
-    zh: "写是。普通读可能读到旧值。客户端先写再读能读到最新值；`sync` 能让落后的 follower 追上来。"
-    en: "Writes are linearizable. A plain read can be stale. A read after the client's own write is fresh, and `sync` lets a lagging follower catch up."
+    zh: "ZooKeeper 的写是线性一致的。普通读可能读到旧值。客户端先写再读能读到最新值；`sync` 能让落后的 follower 追上来。"
+    en: "The writes of ZooKeeper are linearizable. A plain read can be stale. A read after the client's own write is fresh, and `sync` lets a lagging follower catch up."
   why:
     zh: |
       每个服务器用本地状态回答读。`sync` 会等 leader，但 leader 不向多数派确认。

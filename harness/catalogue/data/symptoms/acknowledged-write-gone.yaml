@@ -4,8 +4,8 @@ question:
   zh: "为什么换了 leader 之后，已经确认的写入不见了？"
   en: "Why is an acknowledged write gone after a change of leader?"
 answer:
-  zh: "要么是写入在提交之前就被确认了，要么是缺少它的节点当选了。请查看客户端收到回复时，哪些节点已经有这条日志。"
-  en: "Either the write was acknowledged before it was committed, or a node that lacked it was elected. Look up which nodes had its entry when the client got the answer."
+  zh: "已确认的写入丢失，要么是写入在提交之前就被确认了，要么是缺少它的节点当选了。请查看客户端收到回复时，哪些节点已经有这条日志。"
+  en: "An acknowledged write is lost if it was acknowledged before it was committed, or if a node that lacked it was elected. Look up which nodes had its entry when the client got the answer."
 causes:
   - question: ack-before-commit
     test: { scenario: unavailability-during-election }

@@ -4,8 +4,8 @@ question:
   zh: "为什么选举总是没有结果，term 一直涨却选不出 leader？"
   en: "Why do elections never end, so that the term keeps rising and no leader is elected?"
 answer:
-  zh: "要么是选票一再被瓜分，要么是选票没有及时到达候选人。请记录每一张选票及其 term，以及每次拒绝的原因。"
-  en: "Either the votes split again and again, or they do not reach the candidate in time. Log each vote with its term, and the reason for each refusal."
+  zh: "选举一直不结束，要么是选票一再被瓜分，要么是选票没有及时到达候选人。请记录每一张选票及其 term，以及每次拒绝的原因。"
+  en: "Elections never end if the votes split again and again, or if they do not reach the candidate in time. Log each vote with its term, and the reason for each refusal."
 causes:
   - question: split-vote-fixed-timeout
     test: { suite: kill }

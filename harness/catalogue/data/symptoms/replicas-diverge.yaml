@@ -4,8 +4,8 @@ question:
   zh: "为什么我的各个节点上的数据或日志不一样？"
   en: "Why do my nodes hold different data or different logs?"
 answer:
-  zh: "请比较 commitIndex 之前的日志，因为它之后的日志本来就可以不同。如果日志相同，问题出在应用日志上，否则出在复制上。"
-  en: "Compare the logs up to the commit index, because logs may differ beyond it. If they are equal, the bug is in applying them, and otherwise in replicating them."
+  zh: "副本不一致时，请比较 commitIndex 之前的日志，因为它之后的日志本来就可以不同。如果日志相同，问题出在应用日志上，否则出在复制上。"
+  en: "When replicas differ, compare their logs up to the commit index, because logs may differ beyond it. If they are equal, the bug is in applying them, and otherwise in replicating them."
 causes:
   - question: consistency-check-off
     test: { rules: [log-matching] }

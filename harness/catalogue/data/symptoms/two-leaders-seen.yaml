@@ -4,8 +4,8 @@ question:
   zh: "为什么我的集群里同时出现了两个 leader？"
   en: "Why do I see two leaders at the same time?"
 answer:
-  zh: "先比较它们的 term。term 不同的两个 leader 是正常的，旧 leader 得知新 term 后就会下台。同一个 term 有两个 leader 才是 bug。"
-  en: "Compare their terms first. Two leaders of different terms are normal until the old one hears of the new term. Two leaders of one term are a bug."
+  zh: "看到两个 leader 时，先比较它们的 term。term 不同的两个 leader 是正常的，旧 leader 得知新 term 后就会下台。同一个 term 有两个 leader 才是 bug。"
+  en: "If you see two leaders, compare their terms first. Two leaders of different terms are normal until the old one hears of the new term. Two leaders of one term are a bug."
 causes:
   - question: voted-for-lost
     test: { rules: [vote] }

@@ -4,8 +4,8 @@ question:
   zh: "为什么我的客户端的一次写入被执行了两次？"
   en: "Why was one write of my client applied twice?"
 answer:
-  zh: "先在日志里找这条命令。如果出现两次，说明重试没有被识别出来。如果只有一次，说明节点把同一条日志应用了两次。"
-  en: "Look for the command in the log. If it is there twice, a retry was not recognised. If it is there once, the node has applied one entry twice."
+  zh: "一条命令被执行了两次时，先在日志里找到它。如果出现两次，说明重试没有被识别出来。如果只有一次，说明节点把同一条日志应用了两次。"
+  en: "If a command was applied twice, look for it in the log. If it is there twice, a retry was not recognised. If it is there once, the node has applied one entry twice."
 causes:
   - question: retry-duplicate
     test: { suite: retries }

@@ -5,7 +5,7 @@ question:
   en: "What is the Byzantine generals problem; what happens to Raft under Byzantine faults, and how could it be improved?"
 answer:
   zh: |
-    1982 年 Lamport、Shostak、Pease 提出：若干将军只能靠信使商量，其中有叛徒会对不同的人说不同的话，忠
+    1982 年 Lamport、Shostak、Pease 提出了拜占庭将军问题：若干将军只能靠信使商量，其中有叛徒会对不同的人说不同的话，忠
     诚的将军如何仍然做出同一个决定。拜占庭故障就是任意行为，包括说谎。
     用不签名的口头消息，n 个节点容忍 f 个叛徒需要 n ≥ 3f+1。消息带不可伪造的签名时，同步网络中的经典问
     题没有这个限制；部分同步网络里的 BFT 复制（如 PBFT）即使有签名也需要 3f+1。
@@ -17,7 +17,7 @@ answer:
     leader 时也出示证明），要么缩小范围：校验和、节点认证、状态哈希比对，能挡住损坏和外人，挡不住说谎
     的成员。
   en: |
-    Lamport, Shostak and Pease posed the problem in 1982. Several generals can talk only through messengers.
+    Lamport, Shostak and Pease posed the Byzantine generals problem in 1982. Several generals can talk only through messengers.
     Some are traitors, who tell different things to different people. How can the loyal generals reach the
     same decision? A Byzantine fault is any arbitrary behaviour, including lies.
     With unsigned messages, you need n >= 3f+1 nodes to tolerate f traitors. If signatures cannot be forged,

@@ -5,7 +5,7 @@ question:
   en: "What is strong consistency, which consistency models are there, and how does one choose?"
 answer:
   zh: |
-    由强到弱：线性一致（每个操作像在调用和返回之间的某一刻一次完成，遵守真实时间）；顺序一致（有一个全
+    一致性模型由强到弱依次是：线性一致（每个操作像在调用和返回之间的某一刻一次完成，遵守真实时间）；顺序一致（有一个全
     局顺序，符合每个客户端自己的先后，但不管真实时间）；因果一致；会话保证（读己之写、单调读等）；最终
     一致（停止写入后各副本趋于相同，此前读到什么不保证）。
     对事务而言，对应的最强是严格可串行化；可串行化本身不涉及真实时间。
@@ -14,7 +14,7 @@ answer:
     选择看代价：旧值或丢失的回答会造成钱、锁、配置上的错误，就用线性一致；能容忍旧值而更在乎延迟和分区
     时的可用性（缓存、计数展示、服务发现），就用弱的。
   en: |
-    Here are the models, from strong to weak. The first is linearizability. Each operation seems to happen
+    Consistency models range from strong to weak, and they begin with linearizability. Each operation seems to happen
     once, at one moment between its call and its return. So the order respects real time. Sequential
     consistency has one global order that agrees with each client's own order, but it ignores real time. Next
     comes causal consistency, and then the session guarantees (read your writes, monotonic reads and others).

@@ -5,8 +5,8 @@ question:
   en: "How does a leader election go, and when does it start?"
 answer:
   zh: |
-    发起：follower 在一个随机的选举超时内既没有收到当前 leader 的消息、也没有投出选票。随机的是选举超
-    时本身，每次重置时重新抽取；不是超时之后再等一段随机时间，心跳则是定期的。
+    follower 在一个选举超时内既没有收到当前 leader 的消息、也没有投出选票，就发起选举。随机的是选举超
+    时本身，每次重置时重新抽取；心跳则是定期的。
     candidate 让 currentTerm 加一，投票给自己并落盘，重置计时器，向所有成员发 RequestVote，带上自己的
     term、最后一条日志的 index 和 term。
     投票者同意的条件：请求的 term 不小于自己的；本 term 没有投给别人；候选人的日志不旧于自己：先比最后
@@ -17,7 +17,7 @@ answer:
   en: |
     A follower starts an election when its election timeout passes. That happens if it has neither heard from
     the current leader nor granted a vote in that time. The timeout itself is random, and the follower picks a
-    new one at each reset. There is no second random wait after it. Heartbeats are sent at regular intervals.
+    new one at each reset. Heartbeats are sent at regular intervals.
     The candidate increments currentTerm, votes for itself, and makes the term and the vote durable. It resets
     its timer and sends RequestVote to all members. The request carries its term, and the index and term of
     its last entry.

@@ -5,7 +5,7 @@ question:
   en: "How does etcd use Raft, and how does it store data?"
 answer:
   zh: |
-    一个集群是一个 Raft 组，写全部进同一份日志。日志在 WAL 里，follower 先 fsync 再确认；etcd 的 raft
+    一个 etcd 集群是一个 Raft 组，写全部进同一份日志。日志在 WAL 里，follower 先 fsync 再确认；etcd 的 raft
     库不做 IO，由外层按给出的顺序去落盘、发送、应用。
     应用到 bbolt（磁盘上的 B+ 树，写时复制）：键是 revision，值是那一版的键值，这就是 MVCC；内存里的
     treeIndex（B 树）从键找到它的各个 revision。定期 compact 旧 revision，watch 按 revision 推送。

@@ -5,7 +5,7 @@ question:
   en: "What is the FLP impossibility theorem?"
 answer:
   zh: |
-    Fischer、Lynch、Paterson 1985：在完全异步的系统里（消息延迟和进程快慢没有上界，也没有时钟），只要
+    FLP 定理由 Fischer、Lynch、Paterson 在 1985 年证明：在完全异步的系统里（消息延迟和进程快慢没有上界，也没有时钟），只要
     可能有一个进程崩溃，就没有确定性的共识算法能保证总会终止。
     它没有说共识做不到，也没有否定安全性：它说的是不能同时“总是安全”又“保证一定终止”。原因是无法区分一
     个进程是慢还是死了。
@@ -14,7 +14,7 @@ answer:
     看得见的例子：超时都相同的节点会一次次同时参选、平分选票，没有上限；这不破坏安全，只是选不出
     leader。
   en: |
-    Fischer, Lynch and Paterson proved it in 1985. The theorem is about a fully asynchronous system. Such a
+    Fischer, Lynch and Paterson proved the FLP theorem in 1985. The theorem is about a fully asynchronous system. Such a
     system has no clocks, and no bounds on message delay or process speed. If even one process may crash, no
     deterministic consensus algorithm can guarantee that it always terminates.
     The theorem does not say that consensus can never be reached, and it does not rule out safety. It says

@@ -5,7 +5,7 @@ question:
   en: "How should performance be tested?"
 answer:
   zh: |
-    用开环负载：按固定速率发请求，从“计划发出的时刻”算延迟。闭环客户端在系统卡住时也停下来，会把最坏的
+    测性能要用开环负载：按固定速率发请求，从“计划发出的时刻”算延迟。闭环客户端在系统卡住时也停下来，会把最坏的
     延迟漏掉（coordinated omission）。
     先预热；报告 p50、p99、p999 和最大值，而不是平均值；同时给出吞吐和客户端数、值大小、读写比例、节点
     数、磁盘和网络条件。写的基准必须真的等 fsync。
@@ -13,7 +13,7 @@ answer:
     的机器、交替运行多次，给中位数和范围。
     性能数字不回答正确性：同一次运行的历史也要检查；没有 fsync 的快不算快。
   en: |
-    Use an open-loop load. Schedule requests at a fixed rate, and measure latency from the moment when a
+    A benchmark should use an open-loop load. Schedule requests at a fixed rate, and measure latency from the moment when a
     request was due. A closed-loop client stops when the system stalls, so it misses the worst latencies
     (coordinated omission).
     Warm up first. Report p50, p99, p999 and the maximum, not the mean. Also give the throughput, the number

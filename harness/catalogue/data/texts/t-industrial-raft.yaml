@@ -5,7 +5,7 @@ question:
   en: "How does a Raft written as an exercise differ from one in production?"
 answer:
   zh: |
-    选举：PreVote、CheckQuorum、leader stickiness、leader 转移、优先级。读：ReadIndex、lease、follower
+    生产级的 Raft 比练习用的多出许多机制。选举：PreVote、CheckQuorum、leader stickiness、leader 转移、优先级。读：ReadIndex、lease、follower
     读，并且批量确认。
     成员：learner、joint 变更、witness、集群和节点身份的校验（换盘或克隆的节点不能冒用旧身份）。
     复制：批处理、流水线、流量控制、按 term 回退；心跳不被大消息堵住。存储：分段日志、校验和、组提交

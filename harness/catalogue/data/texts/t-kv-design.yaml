@@ -5,7 +5,7 @@ question:
   en: "How is a distributed KV or database built on Raft, and how does an application use Raft?"
 answer:
   zh: |
-    两种用法：把 Raft 当库，嵌进自己的进程，复制自己的状态机（TiKV、CockroachDB、Consul）；或者把它当
+    Raft 有两种用法：把 Raft 当库，嵌进自己的进程，复制自己的状态机（TiKV、CockroachDB、Consul）；或者把它当
     成独立的存储服务来调用（应用使用 etcd）。
     状态机的应用必须是确定性的：同样的日志在每个节点上得到同样的状态和结果。时间、随机数、map 的遍历顺
     序只能由提出命令的节点写进日志，不能在应用时现取。

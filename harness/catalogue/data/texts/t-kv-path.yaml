@@ -5,7 +5,7 @@ question:
   en: "What is the path of a read and of a write through a Raft KV?"
 answer:
   zh: |
-    写：客户端找到 leader（其他节点重定向或转发）。leader 用当前 term 追加一条日志，里面带客户端编号和
+    写入时，客户端先找到 leader（其他节点重定向或转发）。leader 用当前 term 追加一条日志，里面带客户端编号和
     请求序号；它一边写自己的磁盘，一边发给 follower。每个 follower 先落盘再确认。
     多数成员已落盘，并且这条日志属于 leader 的当前 term，它才算提交。然后按顺序应用到状态机，应用之后
     把结果返回给客户端。

@@ -5,7 +5,7 @@ question:
   en: "How are an LSM-tree engine and Raft related?"
 answer:
   zh: |
-    它们在不同的层：Raft 决定命令的顺序并复制它；LSM-tree 是每个节点本地保存状态机的方式，也可以用来存
+    Raft 和 LSM-tree 在不同的层：Raft 决定命令的顺序并复制它；LSM-tree 是每个节点本地保存状态机的方式，也可以用来存
     Raft 日志本身。
     两层都有“先写日志”。若状态机的每次应用再写一遍 LSM 的 WAL，同样的数据就写了两遍。只要 Raft 日志保
     留到 memtable 刷盘之后，就可以关掉 LSM 的 WAL：重启后从已落盘的 applied index 开始重放；applied
@@ -15,7 +15,7 @@ answer:
     和数据分开放置、限速可以减轻。
     WAL 和 LSM 是本机的持久化技术，本身不是实现分布式一致性的手段。
   en: |
-    They are different layers. Raft decides the order of commands and replicates them. An LSM tree is a way
+    Raft and an LSM tree are different layers. Raft decides the order of commands and replicates them. An LSM tree is a way
     for one node to store its state machine. It may also hold the Raft log.
     Both layers write a log first. If each applied command goes through the LSM's own WAL, the same data is
     written twice. You can turn that WAL off, as long as you keep the Raft log until the memtable has been

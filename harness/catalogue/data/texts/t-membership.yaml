@@ -5,7 +5,7 @@ question:
   en: "Explain Raft's membership changes"
 answer:
   zh: |
-    危险在于：直接从旧配置切到新配置时，各节点切换的时刻不同，旧配置和新配置各有一个多数派，而这两个多
+    成员变更的危险在于：直接从旧配置切到新配置时，各节点切换的时刻不同，旧配置和新配置各有一个多数派，而这两个多
     数派可以不相交，于是同一个 term 里可能有两个 leader。注意不相交的是“多数派”，两组成员本身通常有交
     集。
     joint consensus：先写入 C-old,new，选举和提交都要两边各自的多数；它提交后再写 C-new。可以任意改变
@@ -17,7 +17,7 @@ answer:
     新成员先作为 learner 追上日志再参与投票；被移除的 leader 在 C-new 提交后才下台；成员变更本身不会引
     发选举。
   en: |
-    It is dangerous to switch directly from the old configuration to the new one. Servers switch at different
+    Switching directly from the old configuration to the new one is dangerous. Servers switch at different
     moments, and a majority of the old members may not overlap with a majority of the new members. Then one
     term can have two leaders. Note that the majorities are disjoint, while the two groups of members usually
     overlap.

@@ -5,7 +5,7 @@ question:
   en: "Which messages does Raft use?"
 answer:
   zh: |
-    基本算法两种：RequestVote（term、候选人、最后一条日志的 index 和 term）和 AppendEntries（term、
+    基本的 Raft 有两种消息：RequestVote（term、候选人、最后一条日志的 index 和 term）和 AppendEntries（term、
     prevLogIndex、prevLogTerm、条目、leaderCommit；没有条目时就是心跳）。有了日志压缩再加
     InstallSnapshot。
     博士论文和实现里还有：PreVote、TimeoutNow（转移 leader）、follower 向 leader 要 ReadIndex，以及客
@@ -15,7 +15,7 @@ answer:
     消息可以丢失、重复、乱序，请求可以重复执行而结果不变，所以不需要可靠有序的传输；它需要的是不被篡
     改，所以要有校验。
   en: |
-    The basic algorithm has two messages. RequestVote carries the term, the candidate, and the index and term
+    Basic Raft has two messages. RequestVote carries the term, the candidate, and the index and term
     of the candidate's last entry. AppendEntries carries the term, prevLogIndex, prevLogTerm, the entries and
     leaderCommit. Without entries, it is a heartbeat. Log compaction adds InstallSnapshot.
     The thesis and implementations add PreVote, TimeoutNow (leadership transfer) and a follower's request for

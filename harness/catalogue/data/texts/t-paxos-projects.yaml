@@ -5,7 +5,7 @@ question:
   en: "Which other systems implement Paxos?"
 answer:
   zh: |
-    Google：Chubby、Megastore、Spanner。Amazon DynamoDB 的副本组用 Multi-Paxos。
+    Google 的 Chubby、Megastore 和 Spanner 都使用 Paxos。Amazon DynamoDB 的副本组用 Multi-Paxos。
     开源：Ceph 的 monitor、Cassandra 的轻量级事务（每个分区一次 Paxos）、MySQL Group Replication
     （XCom，Paxos 变体）、PhxPaxos（微信）。
     数据库：OceanBase（Multi-Paxos）、PolarDB-X（X-Paxos）。
@@ -16,7 +16,7 @@ answer:
     Open-source examples are Ceph's monitors, PhxPaxos (WeChat) and Cassandra's lightweight transactions
     (Paxos per partition). MySQL Group Replication uses XCom, a variant of Paxos.
     Among databases, OceanBase uses Multi-Paxos and PolarDB-X uses X-Paxos.
-    People often think that ZooKeeper, etcd and Consul use Paxos, but they do not. ZooKeeper uses ZAB, and
+    ZooKeeper, etcd and Consul do not use Paxos. ZooKeeper uses ZAB, and
     etcd and Consul use Raft. In practice, "Paxos" nearly always means Multi-Paxos with the system's own
     election, leases and membership changes. So the same name does not mean the same guarantees.
 see: [paxos-chosen-not-read, dueling-proposers]

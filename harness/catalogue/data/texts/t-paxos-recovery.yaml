@@ -5,7 +5,7 @@ question:
   en: "How does a crashed node recover its data in Paxos?"
 answer:
   zh: |
-    acceptor 在回复之前必须把两样东西写到磁盘：承诺过的最大编号，和接受过的（编号，值）。重启后读回这
+    Paxos 的 acceptor 在回复之前必须把两样东西写到磁盘：承诺过的最大编号，和接受过的（编号，值）。重启后读回这
     些，就可以马上继续参与，不需要别人帮助。
     宕机期间被选定（chosen）的值，它作为 learner 去补：向其他节点要已选定的值，或者收一份快照；还不确
     定的位置，可以用更大的编号再跑一次协议，phase 1 会带回可能已被选定的值。
@@ -13,7 +13,7 @@ answer:
     值可能被改掉。应当把它移出成员，换一个新身份加入。Raft 的情形完全对应，只是丢的是 term、votedFor
     和日志。
   en: |
-    Before an acceptor answers, it writes two things to disk. One is the highest number that it has promised.
+    Before a Paxos acceptor answers, it writes two things to disk. One is the highest number that it has promised.
     The other is the number and value that it accepted last. After a restart, it reads them and takes part
     again at once, without help from other nodes.
     Some values may have been chosen while the node was down. It learns them like any learner, from nodes that

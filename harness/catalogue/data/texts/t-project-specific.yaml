@@ -6,7 +6,7 @@ question:
   en: "How are append, elections and storage done in the interviewee's own project (6.824 lab and similar)?"
 answer:
   zh: |
-    这些问的是面试者自己的代码，没有通用答案；这里只说怎样回答得住追问。
+    关于面试者自己代码的问题没有通用答案；这里只说怎样回答得住追问。
     append 要说清三点：命令何时落盘、何时算提交、重试如何识别（同一客户端、同一序号只执行一次）。选举
     要说清投票的三个条件：term 不小于自己、本 term 还没投给别人、候选人的日志不旧于自己；以及 term 和
     votedFor 在回复之前落盘。
@@ -15,7 +15,7 @@ answer:
     败、真实时钟；把同样的逻辑做成真实进程后应当重新测试。Raft 与 PBFT “结合”时要说清各自负责哪一层、
     假设哪种故障。
   en: |
-    These questions are about your own code, so there is no general answer. Here are the points that your
+    Questions about your own code have no general answer. Here are the points that your
     answer must cover.
     For append, say when a command is durable and when it is committed. Explain how you detect a retry, so
     that each sequence number of a client is executed once.

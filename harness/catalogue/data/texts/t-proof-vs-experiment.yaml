@@ -5,7 +5,7 @@ question:
   en: "Is Raft's linearizability proved, or shown by experiment?"
 answer:
   zh: |
-    协议的安全性是证明的：博士论文第 8 章和附录 B（TLA+ 规约和证明），以及用 Coq 机器检验的 Verdi
+    Raft 协议的安全性是经过证明的：博士论文第 8 章和附录 B（TLA+ 规约和证明），以及用 Coq 机器检验的 Verdi
     Raft，后者也证明了复制状态机的线性一致性。
     证明有范围。例如它不覆盖单成员变更，那里的错误在 2015 年、博士论文发表之后才发现；它也假设磁盘守
     信、节点不说谎。
@@ -14,7 +14,7 @@ answer:
     测试只能找到反例，不能证明没有错误。另外 Raft 只给出日志的顺序，客户端的线性一致还需要去重和安全的
     读。
   en: |
-    The safety of the protocol is proved. Chapter 8 and appendix B of the thesis give a TLA+ specification and
+    The safety of the Raft protocol is proved. Chapter 8 and appendix B of the thesis give a TLA+ specification and
     a proof. Verdi's Raft has a machine-checked proof in Coq. It also proves that the replicated state machine
     is linearizable.
     A proof has limits. These proofs do not cover single-server membership changes. The bug in those changes

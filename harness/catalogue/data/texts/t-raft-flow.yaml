@@ -5,6 +5,7 @@ question:
   en: "How does Raft work from end to end, and how is the log replicated?"
 answer:
   zh: |
+    Raft 的工作可以分成六个部分。
     1. 选举：follower 在选举超时内没有听到 leader，就以新的 term 参选；日志不旧于投票者并得到多数票的
     成为 leader。
     2. 复制：leader 追加命令，用 AppendEntries 发送。消息里带前一条的 index 和 term；follower 对不上就
@@ -17,6 +18,7 @@ answer:
     5. 压缩：各节点自己做快照，丢掉之前的日志；太落后的 follower 收到快照。6. 成员变更也是日志里的条
     目。
   en: |
+    Raft consists of six parts.
     1. Election: A follower that hears from no leader for an election timeout becomes a candidate in a new
     term. It wins with votes from a majority. A voter rejects a candidate whose log is older than its own.
     2. Replication: The leader appends the command and sends AppendEntries. The message names the index and

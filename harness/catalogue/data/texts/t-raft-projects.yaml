@@ -5,7 +5,7 @@ question:
   en: "Where is Raft used, and which open-source projects are built on it?"
 answer:
   zh: |
-    凡是几台机器要对“同一份小而重要的状态”或“一段数据的写入顺序”达成一致的地方：配置和服务发现、锁与选
+    凡是几台机器要对“同一份小而重要的状态”或“一段数据的写入顺序”达成一致的地方都可以用 Raft：配置和服务发现、锁与选
     主、元数据、数据库的副本、消息队列。
     协调与元数据：etcd（Kubernetes）、Consul、Nomad、Vault（hashicorp/raft）、Kafka 的 KRaft（拉取式的
     变体）、ovsdb、ScyllaDB 的拓扑与 schema。

@@ -5,7 +5,7 @@ question:
   en: "What are Raft's characteristics and advantages?"
 answer:
   zh: |
-    论文自己列出三个特点：强 leader（日志只从 leader 流向 follower）；用随机的选举超时选主；成员变更通
+    Raft 论文列出了三个特点：强 leader（日志只从 leader 流向 follower）；用随机的选举超时选主；成员变更通
     过日志完成，期间集群继续服务。
     因此要考虑的状态少：日志没有空洞，leader 从不修改自己的日志，选举时的日志比较保证新 leader 已经拥
     有所有已提交的日志，不需要先从别人那里补齐。
@@ -14,7 +14,7 @@ answer:
     优势不在容错数量和速度上：和 Multi-Paxos 一样需要多数派，稳定时每次写也是一轮到多数派的往返。它也
     没有“更好的可用性”，选举期间不能提交写。
   en: |
-    The paper names three features. Raft has a strong leader, so entries flow only from the leader to
+    The Raft paper names three features. Raft has a strong leader, so entries flow only from the leader to
     followers. Its elections use random timeouts. Its membership changes go through the log while the cluster
     keeps serving.
     So you have few states to think about. A log has no holes, and a leader never rewrites its own log. An

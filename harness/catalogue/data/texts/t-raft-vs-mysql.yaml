@@ -5,7 +5,7 @@ question:
   en: "How does a database on Raft differ from MySQL with primary and replicas, where does each fit, and which is better?"
 answer:
   zh: |
-    异步主从：主库自己提交就确认，主库坏了会丢还没复制的写。半同步：等至少一个从库收到才确认，但超时后
+    MySQL 异步主从复制时，主库自己提交就确认，主库坏了会丢还没复制的写。半同步：等至少一个从库收到才确认，但超时后
     默认退回异步；是否会丢还取决于提升了哪个从库。切换由外部工具完成，旧主库若没有被隔离，会出现两个可
     写的主库。
     Raft：多数派落盘才确认，切换在协议内部：新 leader 一定有已确认的写，旧 leader 被 term 挡住。MySQL

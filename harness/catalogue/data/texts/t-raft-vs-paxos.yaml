@@ -5,7 +5,7 @@ question:
   en: "Explain Paxos and Multi-Paxos: how does Raft differ, and what did it give up for engineering?"
 answer:
   zh: |
-    单值 Paxos：proposer 用编号 n 发 prepare，acceptor 承诺不再理会更小的编号，并报告它接受过的值；得
+    在单值 Paxos 中，proposer 用编号 n 发 prepare，acceptor 承诺不再理会更小的编号，并报告它接受过的值；得
     到多数承诺后，proposer 必须提议其中编号最大的已接受值（没有才能用自己的），多数 acceptor 在同一编
     号下接受，值就选定了。Multi-Paxos 对每个日志位置跑一次，稳定的 leader 只做一次 prepare 就能用于之
     后所有位置。

@@ -5,7 +5,7 @@ question:
   en: "Which roles are there in Raft, and how does a server change from one to another?"
 answer:
   zh: |
-    三个角色：follower、candidate、leader。服务器启动和重启时都是 follower。
+    Raft 有三个角色：follower、candidate、leader。服务器启动和重启时都是 follower。
     follower → candidate：在一个选举超时内既没有收到当前 leader 的消息，也没有投出选票。candidate 让
     term 加一，投票给自己，再请求别人投票。
     candidate → leader：得到多数投票成员的票。candidate → follower：收到不小于自己 term 的 leader 的消
@@ -15,7 +15,7 @@ answer:
     工程上还有：pre-candidate（PreVote 阶段，不增加 term）、learner（只复制，不投票也不计数）、witness
     （投票但没有状态机）。
   en: |
-    There are three roles: follower, candidate and leader. A server always starts and restarts as a follower.
+    Raft has three roles: follower, candidate and leader. A server always starts and restarts as a follower.
     A follower becomes a candidate if, for one election timeout, it has neither heard from the current leader
     nor granted a vote. It increments its term, votes for itself and asks the others for their votes.
     A candidate becomes leader when a majority of the voting members vote for it. It becomes a follower when

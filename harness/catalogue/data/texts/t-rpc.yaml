@@ -5,7 +5,7 @@ question:
   en: "What is RPC, how does a call go, what are serialisation and round-robin?"
 answer:
   zh: |
-    流程：调用方的桩（stub）把方法名和参数序列化，带上请求编号发出；服务端按编号接收、反序列化、执行、
+    一次 RPC 的流程是：调用方的桩（stub）把方法名和参数序列化，带上请求编号发出；服务端按编号接收、反序列化、执行、
     把结果序列化发回；调用方按编号把回复交给等待者。同时有超时和取消。
     序列化决定兼容性：JSON 易读，protobuf 等二进制格式更小，并规定了字段增减时的规则。跨版本升级时，看
     不懂的字段可以忽略，看不懂的日志条目不能忽略。
@@ -14,7 +14,7 @@ answer:
     RPC 和本地调用的根本不同：超时之后不知道对方有没有执行。重试给出“至少一次”，再加服务端去重才是“恰
     好一次”的效果。Raft 只要求传输可能丢失、重复、延迟，不要求更多。
   en: |
-    In a call, the caller's stub serialises the method and the arguments, and sends them with a request
+    In a remote procedure call, the caller's stub serialises the method and the arguments, and sends them with a request
     number. The server receives the request, decodes it and executes it. Then it serialises the result and
     sends it back. The caller passes the reply to the code that waits for that number. RPC also includes
     timeouts and cancellation.

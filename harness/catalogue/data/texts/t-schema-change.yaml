@@ -5,7 +5,7 @@ question:
   en: "How does asynchronous schema change work, and does it really work?"
 answer:
   zh: |
-    这是共识之上的数据库层的事，没有哪条 Raft 规则决定它。做法来自 F1：各节点不会同时换到新 schema，所
+    异步 schema 变更是共识之上的数据库层的事，没有哪条 Raft 规则决定它。做法来自 F1：各节点不会同时换到新 schema，所
     以把一次变更拆成几个中间状态，例如加索引是“不存在 → 只删（delete-only）→ 只写（write-only）→ 回填
     旧数据 → 公开”。
     每一步只要求一件事：同一时刻最多有两个相邻的版本在使用，并且相邻的两个状态对数据是相容的。

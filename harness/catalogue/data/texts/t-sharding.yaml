@@ -5,7 +5,7 @@ question:
   en: "Can a metadata service be sharded, and how is data spread evenly over machines?"
 answer:
   zh: |
-    可以。把键空间切成片，每片由自己的 Raft 组复制；“哪一片在哪个组”本身也是数据，由一个小的根组保存，
+    元数据服务可以分片。把键空间切成片，每片由自己的 Raft 组复制；“哪一片在哪个组”本身也是数据，由一个小的根组保存，
     客户端缓存它，用版本号发现过期。
     元数据分片的难点不是复制，而是跨片操作，例如把目录从一片移到另一片：那需要跨组的事务，或者把相关的
     键放在同一片。
@@ -13,7 +13,7 @@ answer:
     并、搬迁。之后由调度器把副本和 leader 分散到各台机器。
     分片本身不提供一致性，它只是划分数据；一致性来自每片内部的共识，以及路由表变更时的正确移交。
   en: |
-    Yes. You split the key space into shards, and each shard is replicated by its own Raft group. The map of
+    A metadata service can be sharded. You split the key space into shards, and each shard is replicated by its own Raft group. The map of
     shard locations is data too, and a small root group keeps it. Clients cache the map. A version number
     tells them when their copy is stale.
     The hard part is not replication but operations across shards, such as moving a directory from one shard

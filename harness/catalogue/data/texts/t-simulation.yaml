@@ -5,7 +5,7 @@ question:
   en: "How does one simulate Raft, and how do coroutines in one process differ from several processes?"
 answer:
   zh: |
-    单进程的确定性模拟：网络、时钟、磁盘、随机数都由模拟器提供，一个种子就能重现一次运行；几小时的场景
+    在单进程的确定性模拟中，网络、时钟、磁盘、随机数都由模拟器提供，一个种子就能重现一次运行；几小时的场景
     几秒跑完，能试很多种顺序。前提是协议代码不自己碰 IO、时钟和随机数。
     它看不到模拟器没有建模的东西：页缓存与 fsync、目录项、半写的文件、真实时钟的快慢、进程暂停、连接的
     半开、文件描述符耗尽、内核和库的行为。停掉一个协程也不同于 kill -9，更不同于掉电。

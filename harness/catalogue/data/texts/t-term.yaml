@@ -11,8 +11,7 @@ answer:
     的 leader 的 term。
     每个请求和回复都带 term。term 比自己小的请求被拒绝；看到更大的 term 就采用它并变成 follower。旧
     leader 就是这样被挡住的。
-    常见的错误说法是“任意时刻最多只有一个 leader”。正确的是“每个 term 最多一个 leader”：不同服务器可以
-    处在不同的 term，同一时刻可能有几台服务器都以为自己是 leader，只是 term 不同，而旧 term 的那个不能
+    不同服务器可以处在不同的 term，同一时刻可能有几台服务器都以为自己是 leader，只是 term 不同，而旧 term 的那个不能
     再提交新的日志。
   en: |
     A term is a number that only grows. It is Raft's logical clock. Every election begins a new term. A term
@@ -21,8 +20,7 @@ answer:
     answers. Each log entry also keeps the term of the leader that created it.
     All requests and replies carry a term. A server rejects a request with a lower term. If it sees a higher
     term, it adopts that term and becomes a follower. This is how Raft fences off old leaders.
-    People often say that there is at most one leader at any moment. The correct rule is at most one leader
-    per term. Servers may be in different terms at the same time. So several servers may believe that they are
+    Servers may be in different terms at the same time. So several servers may believe that they are
     the leader, each in a different term. The leaders of older terms cannot commit anything new.
 see: [term-check-off, current-term-lost, voted-for-lost, one-leader-per-term]
 shown-by: term-check-off

@@ -5,7 +5,7 @@ question:
   en: "Why does ZooKeeper not use Raft, and how does ZAB differ from Raft and Paxos?"
 answer:
   zh: |
-    首先是时间：ZooKeeper 和 ZAB 在 2008 到 2011 年发表，Raft 是 2014 年。
+    ZooKeeper 比 Raft 出现得早，用的是自己的协议：ZooKeeper 和 ZAB 在 2008 到 2011 年发表，Raft 是 2014 年。
     ZAB 与 Raft 很像：一个 leader，epoch 相当于 term，zxid =（epoch，计数）相当于（term，index），多数
     派确认后提交，每次写一轮往返。
     区别在恢复：ZAB 选出历史最新（epoch、zxid 最大）的节点，先用发现和同步两个阶段让一个多数派与它一
@@ -16,7 +16,7 @@ answer:
     ZooKeeper 的写线性一致；读默认在所连的服务器本地完成，可能是旧值，但同一会话按 FIFO、不会倒退；先
     sync 再读可以缩小差距。
   en: |
-    The first reason is that ZooKeeper is older. ZooKeeper and ZAB were published from 2008 to 2011, and Raft
+    ZooKeeper is older than Raft, and has its own protocol. ZooKeeper and ZAB were published from 2008 to 2011, and Raft
     in 2014.
     ZAB is much like Raft. It has one leader. It uses an epoch in place of the term, and the zxid (epoch,
     counter) in place of (term, index). A write commits after a majority acknowledges it, which takes one
