@@ -25,6 +25,16 @@ fn a_result_is_a_sentence_in_the_language_of_the_question() {
 }
 
 #[test]
+fn a_write_that_was_only_read_is_not_called_acknowledged() {
+    let place = Place::new();
+    let mut command = raftcheck(&["ask", "apply-before-commit", "--lang", "en", "--cell", "append"]);
+    finish(command.arg("--out").arg(place.out()))
+        .exits(0)
+        .prints("\nApplying an entry before it is committed is unsafe.")
+        .prints("A write that a client had read is gone.");
+}
+
+#[test]
 fn a_row_states_the_measured_outage() {
     let place = Place::new();
     let mut command = raftcheck(&["ask", "majority-down", "--cell", "writes-of-3-with-leader"]);
@@ -46,7 +56,7 @@ fn a_broad_question_ends_with_what_its_rows_showed() {
     let arguments = ["can reads be stale", "--cell", "follower", "--set", "rule=read_mode=follower_local"];
     let done = finish(&mut ask(&place, &arguments)).exits(1).prints("Understood as: Can reads be stale?");
     let last = done.stdout.lines().last().unwrap();
-    assert!(last.starts_with("Yes: reads were stale when a follower was cut off;"), "{done}");
+    assert!(last.starts_with("Reads were stale when a follower was cut off;"), "{done}");
 }
 
 #[test]

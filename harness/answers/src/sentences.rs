@@ -82,18 +82,16 @@ impl Answer {
         lines
     }
 
-    /// "Safe if the followers are up to date; 12 writes lost with 300 ms of lag."
+    /// The results of the ordinary case and of the worst case, each with its condition.
     fn comparison(&self, language: Language) -> Option<String> {
         let WorstCase { with, without } = self.worst_case.as_ref()?;
         let (with, without) = (with.text(language), without.text(language));
         let [ordinary, worst] = self.cases()?.map(|run| self.result_of(run, language));
-        let text = localized!(
+        Some(localized!(
             language,
-            "{without}：{ordinary}；{with}：{worst}。",
-            "{ordinary} {without}; {worst} {with}."
-        );
-        let mut letters = text.chars();
-        Some(letters.next()?.to_uppercase().chain(letters).collect())
+            "这个故障在两种条件下做了测试。{without}：{ordinary}；{with}：{worst}。",
+            "The result of this fault is \"{ordinary}\" {without}, and \"{worst}\" {with}."
+        ))
     }
 
     /// How often the row came out as it did, and how often it stalled.
@@ -234,11 +232,18 @@ fn losses(numbers: &Numbers, language: Language) -> String {
         ),
         Some(lost) => {
             let writes = if lost == 1 { "write was" } else { "writes were" };
-            let loss = localized!(
-                language,
-                "至少丢失了 {lost} 个已确认的写入（检查了 {checked} 个）。",
-                "At least {lost} acknowledged {writes} lost ({checked} checked)."
-            );
+            let loss = match numbers.is_loss_only_read {
+                true => localized!(
+                    language,
+                    "至少丢失了 {lost} 个被读到过或已确认的写入（检查了 {checked} 个）。",
+                    "At least {lost} {writes} lost after being read or acknowledged ({checked} checked)."
+                ),
+                false => localized!(
+                    language,
+                    "至少丢失了 {lost} 个已确认的写入（检查了 {checked} 个）。",
+                    "At least {lost} acknowledged {writes} lost ({checked} checked)."
+                ),
+            };
             if !numbers.is_loss_allowed {
                 return loss;
             }

@@ -100,7 +100,6 @@ rule:
   log-1-2-vs-1-3: [minority-leader-writes]
   log-not-persisted: [restart-all-recovers]
   log-repair-figure7: [minority-leader-writes]
-  membership-direct-vs-joint: [config-change-in-partition]
   mixed-fsync-minority: [correlated-failure-3-of-5/one]
   next-index-corrupted: []
   noop-commit-lag: [reads-after-restart]
@@ -138,7 +137,7 @@ rule:
   voted-for-lost: [voted-for-lost, amnesia-one-of-three/follower]
   witness-two-plus-one: []
 
-# No experiment from outside answers the question. The scenario is about the same subject.
+# No experiment from outside answers the question. The scenario is about the same subject, so it is named and not run.
 related:
   backup-from-minority: [read-lagging-follower]
   batching-pipelining: []
@@ -157,6 +156,7 @@ related:
   invariants-soak: [cascading-gc-pauses]
   ip-reuse: [new-address, cloned-node-same-id]
   leader-priority: [leader-transfer]
+  membership-direct-vs-joint: [config-change-in-partition]
   min-cluster-size: [one-of-three-down/follower]
   multi-raft-scaling: []
   nondeterministic-apply: []

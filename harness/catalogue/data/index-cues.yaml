@@ -8,7 +8,7 @@ words:
   address: ip, address, hostname, dns name, 地址, 域名, 主机名
   all: all, every, whole, entire, everything, 所有, 全部, 整个, 全都, 整体
   all-followers: all followers, both followers, all the followers, all its followers, every follower, all replicas, both replicas, all standbys, both standbys, all secondaries, both secondaries, all slaves, both slaves, 从节点都, 从节点全, 从库都, 从库全, 备机都, 备库都, follower 都, follower 全, 所有从, 所有的从, 全部从, 所有 follower
-  away: long time, hours, days, week, month, catch up, rejoin, come back, far behind, 很久, 几天, 一周, 长时间, 追上, 追赶, 重新加入, 回来, weekend, overnight, 天后, 三天, 两天, 几个小时, 几小时, 一个月, 落后太多
+  away: long time, hours, days, week, month, catch up, rejoin, come back, far behind, 很久, 几天, 一周, 星期, 长时间, 追上, 追赶, 重新加入, 回来, weekend, overnight, 天后, 三天, 两天, 几个小时, 几小时, 一个月, 落后太多
   backup: backup, old copy, restore, disk image, vm snapshot, roll back the vm, revert, last week s, yesterday s, night s snapshot, stale copy, outdated copy, 备份, 旧副本, 旧的副本, 镜像, 还原, 回档, 昨天的快照, 旧快照, 旧的数据目录
   client: client, app, application, 客户端, 应用
   clock: clock, ntp, system time, time jump, leap second, time skew, chrony, the time on, wrong time, time is wrong, time is off, 时钟, 系统时间, 时间跳, 时间不准, 时间回拨, 时间被调, 时间被改, 闰秒, 时间漂移, 时间不同步, 时间快, 时间慢, 改时间, 调时间, 时间错, 时间不对
@@ -141,12 +141,12 @@ mood:
 situations: [add, all, away, clock, cluster, corrupt, crash, cut, disk, follower, full, leader, network, node, one-node, partition, power,
   remove, replace, restart, wipe]
 
-# Situations that have no scenario, although one has similar words. Such a question gets candidates.
+# Situations that have no scenario, although one has similar words. No scenario is run for such a question.
 unanswered:
   - [pause, all, node, no rolling, no leader-hit, no follower-hit, no one-node]
 
 # Questions that assume something, and the meaning that says it. Without that meaning, a text does not get their answer:
-# "is a rolling deploy safe" must not be answered with the "no" for versions whose rules differ.
+# "is a rolling deploy safe" must not get the answer for versions whose rules differ.
 premises:
   prevote-mixed-upgrade: pre-vote
   rolling-upgrade-mixed-rules: versions

@@ -25,7 +25,7 @@ struct IndexFile {
 }
 
 /// A question that names no fault. Several rows decide it.
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct BroadQuestion {
     pub id: String,
@@ -35,7 +35,7 @@ pub struct BroadQuestion {
 }
 
 /// What a broad question wants to know of its rows.
-#[derive(Clone, Copy, Debug, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Concern {
     LostWrites,
@@ -44,7 +44,7 @@ pub enum Concern {
     FailoverTime,
 }
 
-#[derive(Clone, Debug, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DecidingRow {
     /// `scenario/cell`.
@@ -59,9 +59,11 @@ pub enum Mismatch {
     /// The words name this role, and the rows hit the other one.
     Role(TargetRole),
     Count,
+    /// The words deny the fault that the rows inject.
+    DeniedFault,
 }
 
-/// How a question relates to the scenario that is run for it.
+/// How a question relates to its scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Relation {
@@ -69,7 +71,7 @@ pub enum Relation {
     Same,
     /// The question is about a rule of Raft, for which a real store has no switch. The scenario would show the harm of breaking it.
     Rule,
-    /// No experiment from outside answers the question. The scenario is about the same subject.
+    /// No experiment from outside answers the question. The scenario is about the same subject, and is only named.
     Related,
 }
 
@@ -144,6 +146,25 @@ impl BlackBoxIndex {
         self.links.get(id)
     }
 
+    /// Whether a scenario answers this question itself.
+    pub fn is_measurable(&self, id: &str) -> bool {
+        self.link(id).is_some_and(|link| link.relation == Relation::Same)
+    }
+
+    /// The scenario whose title this is, as the list for a store prints it.
+    pub(super) fn scenario_with_title(&self, query: &str) -> Option<&str> {
+        let letters = |text: &str| text.to_lowercase().replace(|sign: char| !sign.is_alphanumeric(), "");
+        let query = letters(query);
+        let has_title =
+            |row: &&Row| [&row.title.en, &row.title.zh].iter().any(|title| letters(title) == query);
+        Some(&self.rows.iter().find(has_title)?.question)
+    }
+
+    /// The scenarios that inject the fault of a question, the most specific one first.
+    pub fn cued_scenarios(&self, wording: &Wording<'_>) -> Vec<&str> {
+        self.cues.scenarios(&wording.meanings)
+    }
+
     #[cfg(test)]
     pub(super) fn links(&self) -> &BTreeMap<String, Link> {
         &self.links
@@ -164,7 +185,7 @@ impl BlackBoxIndex {
     }
 
     /// The broad question that has this name, or that these words ask.
-    pub fn broad_question(&self, query: &str) -> Option<&BroadQuestion> {
+    pub(super) fn broad_question(&self, query: &str) -> Option<&BroadQuestion> {
         // The name of another question may consist of the words of a broad one.
         if Heading::of(&query.to_lowercase()).is_some() {
             return None;
@@ -182,13 +203,14 @@ impl BlackBoxIndex {
         wording.denied.iter().any(|fault| self.cues.names(&row.situation.text.en, fault))
     }
 
-    /// The rows of a scenario, or of another one of its family, that hit this many nodes and this role.
+    /// The rows of a scenario, or of another one of its family, that hit the role and the number of nodes that a question names.
     pub fn fitting(
         &self,
         scenario: &str,
-        hits: Option<Hits>,
-        role: Option<TargetRole>,
+        wording: &Wording<'_>,
+        cluster_size: u32,
     ) -> Result<Vec<&Row>, Mismatch> {
+        let (hits, role) = (wording.hits(cluster_size), wording.role);
         let mut rows = self.rows_of(scenario);
         match (hits, self.family_of(scenario)) {
             (Some(hits), Some(family)) => {
@@ -202,7 +224,7 @@ impl BlackBoxIndex {
             }),
             (Some(Hits::One) | None, _) => {}
         }
-        if rows.is_empty() {
+        if rows.is_empty() || self.cues.is_unanswered(&wording.meanings) {
             return Err(Mismatch::Count);
         }
         if let Some(role) = role.filter(|_| !self.both_roles.iter().any(|name| name == scenario)) {
@@ -220,7 +242,8 @@ impl BlackBoxIndex {
                 return Err(Mismatch::Count);
             }
         }
-        let first = &rows[0].question;
+        rows.retain(|row| !self.is_denied(row, wording));
+        let first = &rows.first().ok_or(Mismatch::DeniedFault)?.question;
         Ok(rows.iter().copied().filter(|row| row.question == *first).collect())
     }
 

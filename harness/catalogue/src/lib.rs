@@ -20,8 +20,7 @@ use std::sync::OnceLock;
 
 use data::{ENTRIES, EntryFile, EntryKind, NotYetFile, NumberFile, TextFile};
 pub use matching::{
-    Affected, Heading, QueryResult, RoleFault, Share, StoreCatalogue, Understood, Wording, find, is_chinese,
-    share_of,
+    Affected, Heading, QueryResult, RoleFault, Share, Understood, Wording, find, is_chinese, share_of,
 };
 use suite::{Bilingual, Language, SuiteFile, localized};
 use symptom::{Cause, SymptomFile};

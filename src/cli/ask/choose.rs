@@ -1,23 +1,27 @@
 //! Turns the arguments of `ask` into the questions to answer.
 //!
 //! Invariant: a question that is not clear starts no run, and counts as unanswered. Only the user picks among candidates.
+//! The store has no part in the choice.
 
 use report::terminal::print;
 use suite::{Language, localized};
 use util::exit::{Exit, Failure};
 
-use super::scope::Scope;
 use super::{Args, browse, json, pick, show};
 use crate::cli::failure;
-use catalogue::{Catalogue, GROUPS, Heading, QueryResult, TEXTS, Understood};
+use catalogue::black_box::BroadQuestion;
+use catalogue::{Catalogue, GROUPS, Heading, QueryResult, TEXTS, Understood, find};
 
 /// The questions to answer.
 #[derive(Default)]
 pub(super) struct Chosen {
-    /// Names and numbers. Without any, the command has printed a list, and is done.
+    /// Names and numbers. Without any, and without `broad`, the command has printed a list, and is done.
     pub(super) names: Vec<String>,
+    pub(super) broad: Option<&'static BroadQuestion>,
     /// Whether they were asked in words, or picked from a menu.
     pub(super) is_in_words: bool,
+    /// Whether the user has picked them, and so has seen what they are about.
+    pub(super) is_picked: bool,
     /// What a further part of the question may mean.
     pub(super) open: Vec<&'static Heading>,
 }
@@ -28,11 +32,11 @@ impl Chosen {
     }
 
     fn picked(picked: &[&Heading]) -> Self {
-        Self { is_in_words: true, ..Self::named(picked.iter().map(|heading| heading.id)) }
+        Self { is_in_words: true, is_picked: true, ..Self::named(picked.iter().map(|heading| heading.id)) }
     }
 }
 
-pub(super) fn chosen(args: &Args, scope: Scope<'_>, language: Language) -> Result<Chosen, Failure> {
+pub(super) fn chosen(args: &Args, language: Language) -> Result<Chosen, Failure> {
     let query = args.query.join(" ");
     let is_bare = !args.list && !args.dry_run && !args.is_json();
     if args.all {
@@ -44,7 +48,7 @@ pub(super) fn chosen(args: &Args, scope: Scope<'_>, language: Language) -> Resul
     } else if let Some(group) = &args.group {
         Ok(Chosen::named(of_group(group)?))
     } else if !query.trim().is_empty() {
-        asked(args, query.trim(), scope, language)
+        asked(args, query.trim(), language)
     } else if args.browse.is_some() || is_bare && pick::is_possible() {
         if args.browse.is_none() {
             print(&format!("{}\n", show::ways(language)));
@@ -59,7 +63,7 @@ pub(super) fn chosen(args: &Args, scope: Scope<'_>, language: Language) -> Resul
     }
 }
 
-fn asked(args: &Args, query: &str, scope: Scope<'_>, language: Language) -> Result<Chosen, Failure> {
+fn asked(args: &Args, query: &str, language: Language) -> Result<Chosen, Failure> {
     if of_group(query).is_ok() {
         return Err(Failure::usage(format!("`{query}` is a group: ask --group {}", query.to_uppercase())));
     }
@@ -67,10 +71,11 @@ fn asked(args: &Args, query: &str, scope: Scope<'_>, language: Language) -> Resu
     if Catalogue::part(&[])?.entry(query).is_some() {
         return Ok(Chosen::named([query]));
     }
-    match scope.find(query) {
+    match find(query) {
         QueryResult::Named(name) => Ok(Chosen::named([name])),
+        QueryResult::Broad(broad) => Ok(Chosen { broad: Some(broad), ..Chosen::default() }),
         QueryResult::Words(Understood { meant, candidates }) if meant.is_empty() => {
-            pick_among(args, &candidates, scope, language)
+            pick_among(args, &candidates, language)
         }
         QueryResult::Words(Understood { meant, candidates }) => {
             Ok(Chosen { is_in_words: true, open: candidates, ..Chosen::named(meant) })
@@ -88,19 +93,11 @@ fn asked(args: &Args, query: &str, scope: Scope<'_>, language: Language) -> Resu
 }
 
 /// Shows the entries that a query may mean, and returns those that the user picks. Fails if that is none.
-fn pick_among(
-    args: &Args,
-    candidates: &[&'static Heading],
-    scope: Scope<'_>,
-    language: Language,
-) -> Result<Chosen, Failure> {
+fn pick_among(args: &Args, candidates: &[&'static Heading], language: Language) -> Result<Chosen, Failure> {
     let mut picked = Vec::new();
     if args.is_json() {
         json::print(&json::unanswered(candidates, language));
-    } else if let Some(closest) = candidates.first() {
-        if let Some(objection) = scope.objection(closest, &args.query.join(" "), language) {
-            print(&format!("{objection}\n"));
-        }
+    } else if !candidates.is_empty() {
         print(&pick::closest_first(candidates, args, language)?);
         let others = args.command("--browse");
         print(&format!("{}{others}\n", localized!(language, "都不是？试试：", "If none fits: ")));

@@ -9,8 +9,9 @@ pub(super) mod choose;
 pub(super) mod figures;
 mod json;
 mod measured;
+#[cfg(test)]
+mod openings_tests;
 mod pick;
-mod scope;
 pub(super) mod sentence;
 mod show;
 pub(super) mod sources;
@@ -25,7 +26,6 @@ use checker::verdict::counted;
 use choose::Chosen;
 pub(super) use measured::subject;
 use report::terminal::{busy, note, print};
-use scope::Scope;
 use suite::{Language, localized};
 use util::exit::{Exit, Failure};
 use util::shell;
@@ -160,7 +160,14 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     if args.names_store() {
         return measured::main(args, language);
     }
-    let chosen = choose::chosen(args, Scope::Catalogue, language)?;
+    let chosen = choose::chosen(args, language)?;
+    if chosen.broad.is_some() {
+        if args.results.is_some() {
+            return Err(Failure::usage("--results keeps no answer to a broad question: leave it out"));
+        }
+        // Only black-box scenarios decide it, and those run on the bundled node too.
+        return measured::main(args, language);
+    }
     if chosen.names.is_empty() {
         return Ok(Exit::AsExpected);
     }

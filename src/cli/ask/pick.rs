@@ -1,7 +1,7 @@
 //! A list of questions, and the user's choice among them.
 //!
 //! Invariant: only the closest candidate is shown with an answer. That stands below its own question and is marked, because it may
-//! not be the answer to what was asked. For the same reason, it does not begin with a yes or a no.
+//! not be the answer to what was asked.
 
 use std::fmt::Write as _;
 use std::io::{self, BufRead, IsTerminal, Write as _};
@@ -52,7 +52,7 @@ pub(super) fn closest_first(
             ),
             false => localized!(language, "它的简答（没有运行）：", "Its short answer, without a run: "),
         };
-        text += &prose(&format!("{label}{}", first_paragraph(without_verdict(answer.text(language)))));
+        text += &prose(&format!("{label}{}", first_paragraph(answer.text(language))));
         text.push('\n');
     }
     if !others.is_empty() {
@@ -60,18 +60,6 @@ pub(super) fn closest_first(
         let _ = writeln!(text, "{title}\n\n{}", numbered(2, others, args, language));
     }
     Ok(text)
-}
-
-/// An answer without its first sentence, if that is a bare yes or no.
-fn without_verdict(answer: &str) -> &str {
-    const VERDICTS: &str =
-        "Yes No 是 是的 不是 能 不能 会 不会 可以 不可以 不行 要 不要 需要 不需要 必须 不必须 安全 不安全";
-    let is_verdict = |(first, _): &(&str, &str)| VERDICTS.split(' ').any(|verdict| verdict == *first);
-    answer
-        .trim()
-        .split_once(['.', '。', '：'])
-        .filter(is_verdict)
-        .map_or(answer, |(_, rest)| rest.trim_start())
 }
 
 /// The candidates for a part of the question that was not clear, if there are any.
@@ -134,14 +122,7 @@ fn positions(line: &str, count: usize) -> Option<Vec<usize>> {
 
 #[cfg(test)]
 mod tests {
-    use super::{positions, without_verdict};
-
-    #[test]
-    fn the_answer_of_a_candidate_loses_only_a_bare_verdict() {
-        assert_eq!(without_verdict("No. Its vote is gone."), "Its vote is gone.");
-        assert_eq!(without_verdict("不可以：它的选票没了。"), "它的选票没了。");
-        assert_eq!(without_verdict("No write succeeds. Reads do."), "No write succeeds. Reads do.");
-    }
+    use super::positions;
 
     #[test]
     fn only_listed_numbers_are_a_choice() {

@@ -27,7 +27,7 @@ fn a_rule_gets_the_general_answer_and_the_closest_question() {
     finish(&mut ask(&place, &["log-not-persisted", "--dry-run", "--lang", "en"]))
         .exits(0)
         .prints("a real store has no switch for it")
-        .prints("The closest question that can be measured")
+        .prints("A store that breaks this rule may fail this experiment")
         .prints("restart-all-recovers/");
     finish(&mut ask(&place, &["两台机器断电会怎样", "--dry-run"]))
         .exits(0)
@@ -53,11 +53,45 @@ fn a_store_is_offered_the_whole_catalogue() {
 }
 
 #[test]
-fn an_experiment_that_hits_another_role_is_only_a_candidate() {
+fn a_store_gets_the_same_question_as_an_empty_folder() {
     let place = Place::new();
-    finish(&mut ask(&place, &["the leader restarts with an empty disk"]))
-        .exits(64)
-        .prints("You ask about the leader");
+    for (query, id) in [
+        ("what if the leader crashes", "unavailability-during-election"),
+        ("leader 崩溃会怎样", "unavailability-during-election"),
+        ("Can I add two servers to the cluster in one go?", "membership-direct-vs-joint"),
+        ("Does a four node cluster survive more failures than a three node one?", "even-vs-odd-cost"),
+        ("Is it safe to let followers answer reads from their local copy?", "follower-read"),
+        ("can I lose acknowledged writes", "lost-writes"),
+    ] {
+        let arguments = [query, "--dry-run"];
+        let mut commands = [ask(&place, &arguments), raftcheck(&["ask", query, "--dry-run"])];
+        for command in &mut commands {
+            assert_eq!(json(command, 0)["questions"][0]["id"], id, "{query}");
+        }
+    }
+}
+
+#[test]
+fn an_experiment_that_hits_other_nodes_is_not_run() {
+    let place = Place::new();
+    finish(&mut ask(&place, &["all nodes have slow disks"]))
+        .exits(0)
+        .prints("another number of nodes than you ask about")
+        .prints("Nothing was run on your store");
+    assert!(!place.out().exists(), "nothing was run");
+}
+
+#[test]
+fn a_store_without_a_leader_keeps_the_question_and_gets_an_experiment_without_one() {
+    let place = Place::new();
+    let client =
+        r#"{ port: 80, read: { get: "/{key}", missing: 404 }, write: { put: "/{key}", body: "{value}" } }"#;
+    let store =
+        place.write("ring.yaml", format!("name: ring\nstart: ./ring {{address}}\nclient: {client}\n"));
+    let mut command = raftcheck(&["ask", "can a partition cause stale reads", "--dry-run", "--store"]);
+    let question = json(command.arg(store), 0)["questions"][0].take();
+    assert_eq!(question["id"], "read-local-deposed-leader");
+    assert_eq!(question["measured"]["rows"][0]["question"], "read-lagging-follower");
 }
 
 #[test]

@@ -146,7 +146,10 @@ fn harm_that_a_run_shows_without_the_fault_is_not_counted_as_absent() {
 fn the_answer_says_what_it_took() {
     let answer = both_cases(".", "L");
     assert_eq!((answer.verdict, answer.data), (AnswerVerdict::Unsafe, Some(Data::Lost)));
-    assert_eq!(answer.sentences(Language::En)[0], "Safe without lag; 12 writes lost with lag.");
+    assert_eq!(
+        answer.sentences(Language::En)[0],
+        r#"The result of this fault is "safe" without lag, and "12 writes lost" with lag."#
+    );
     assert_eq!(answer.brief(Language::En), "12 writes lost with lag");
     assert_eq!(both_cases("L", "L").brief(Language::En), "12 writes lost");
 }

@@ -1,7 +1,7 @@
 //! Words that name a fault outright, such as "power" or "OOM". `index-cues.yaml` tells which scenario they point to.
 //!
-//! The wordings of the catalogue overlap: dozens of them mention a leader that crashes. On a real store only the fault matters, so
-//! a cue breaks such a tie. Invariant: this file only finds phrases. `store.rs` decides how far a cue is trusted.
+//! The wordings of the catalogue overlap: dozens of them mention a leader that crashes. If the text says little more than its fault,
+//! a cue breaks such a tie. Invariant: this file only finds phrases. `faults.rs` decides how far a cue is trusted.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -24,7 +24,7 @@ const DETAILED_WORDS_MIN: usize = 4;
 /// The usual length of a Chinese word.
 const CHARACTERS_PER_WORD: usize = 2;
 
-#[derive(Debug, Default, Deserialize)]
+#[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Cues {
     /// For each meaning, its phrases.
@@ -85,12 +85,12 @@ impl Cues {
     }
 
     /// Whether these meanings describe a situation that only resembles a scenario.
-    pub(super) fn is_unanswered(&self, meanings: &[&str]) -> bool {
+    pub(crate) fn is_unanswered(&self, meanings: &[&str]) -> bool {
         self.unanswered.iter().any(|wanted| fits(wanted, meanings))
     }
 
     /// The scenarios of the cues that fit these meanings, the most specific one first.
-    pub(super) fn scenarios(&self, meanings: &[&str]) -> Vec<&str> {
+    pub(crate) fn scenarios(&self, meanings: &[&str]) -> Vec<&str> {
         let cues = self.cues.iter().filter_map(|cue| cue.split_first());
         cues.filter(|(_, wanted)| fits(wanted, meanings)).map(|(scenario, _)| scenario.as_str()).collect()
     }
@@ -203,7 +203,13 @@ impl Cues {
         let mut cues = self.broad.iter().filter_map(|cue| cue.split_first());
         let (id, _) =
             cues.find(|(_, wanted)| fits(wanted, &meanings) && says_no_more(wanted, &words, &mentions))?;
-        (!self.reports_symptom(text)).then_some(id)
+        // It may be a numbered question. Or its one strange word names a store that has a question of its own.
+        let is_known = |at: &usize| mentions.iter().any(|mention| mention.place.contains(at));
+        let known = index::known(text);
+        let has_own_question = known.is_some_and(|name| Heading::of(name).is_none())
+            || (count_strange_words(&words, is_known) > 0
+                && known.or_else(|| self.rank(text).clear()).is_some());
+        (!has_own_question && !self.reports_symptom(text)).then_some(id)
     }
 }
 

@@ -1,17 +1,18 @@
 //! Finds the entries that a query means: by name, by number, or by your own words in English or Chinese.
 //!
 //! Invariant: words get an answer only if one entry stands out. Otherwise they get candidates, because the nearest entry may have the
-//! opposite answer. No suite is read for that. `docs/internals/matching.md` has the method and its figures.
+//! opposite answer. No store takes part, so the same words mean the same question everywhere.
+//! `docs/internals/matching.md` has the method and its figures.
 
 mod affected;
 mod concepts;
 mod cues;
+mod faults;
 mod index;
 mod mood;
 mod negation;
 mod phrases;
 mod share;
-mod store;
 mod store_role;
 mod terms;
 mod wording;
@@ -26,11 +27,12 @@ pub(super) use cues::Cues;
 pub use index::Heading;
 use index::Ranking;
 pub use share::Share;
-pub use store::StoreCatalogue;
 pub use store_role::RoleFault;
 pub(super) use store_role::fault_of_role;
 pub use terms::is_chinese;
 pub use wording::Wording;
+
+use crate::black_box::{BlackBoxIndex, BroadQuestion};
 
 /// How many similar names an error offers.
 const NEAREST: usize = 3;
@@ -54,6 +56,8 @@ pub enum QueryResult {
     /// The name of an entry, or a number.
     Named(&'static str),
     Words(Understood),
+    /// The name or the words of a question that several experiments decide.
+    Broad(&'static BroadQuestion),
     /// The query looks like a name, but no entry has that name. These entries have similar names.
     Near(Vec<&'static Heading>),
     /// The query has the form of a question number, but there is no such number. The pair is the first and
@@ -70,34 +74,7 @@ pub struct Understood {
     pub candidates: Vec<&'static Heading>,
 }
 
-/// The steps in which a question about a real store is matched differently.
-trait Matcher {
-    fn rank(&self, text: &str) -> Ranking;
-
-    /// The name or the number of the question that has exactly these words.
-    fn known(&self, text: &str) -> Option<&'static str>;
-}
-
-struct WholeCatalogue(Cues);
-
-impl Matcher for WholeCatalogue {
-    fn rank(&self, text: &str) -> Ranking {
-        self.0.rank(text)
-    }
-
-    fn known(&self, text: &str) -> Option<&'static str> {
-        index::known(text)
-    }
-}
-
 pub fn find(query: &str) -> QueryResult {
-    // The file is part of the program, and a test reads it.
-    static CATALOGUE: LazyLock<WholeCatalogue> =
-        LazyLock::new(|| WholeCatalogue(crate::data::CUES.read().unwrap_or_default()));
-    find_by(query, &*CATALOGUE)
-}
-
-fn find_by(query: &str, matcher: &dyn Matcher) -> QueryResult {
     let query = query.trim();
     if let Some(heading) = Heading::of(query.to_lowercase().trim_end_matches(".yaml")) {
         return QueryResult::Named(heading.id);
@@ -110,13 +87,22 @@ fn find_by(query: &str, matcher: &dyn Matcher) -> QueryResult {
             None => QueryResult::NoNumber(of_source.clone().min().zip(of_source.max())),
         };
     }
+    static INDEX: LazyLock<BlackBoxIndex> = LazyLock::new(|| {
+        BlackBoxIndex::read().expect("the files are part of the program, and a test reads them")
+    });
+    if let Some(scenario) = INDEX.scenario_with_title(query) {
+        return QueryResult::Named(scenario);
+    }
+    if let Some(broad) = INDEX.broad_question(query) {
+        return QueryResult::Broad(broad);
+    }
     // A script with a wrong name must fail, and must not get the answer to another question.
     let is_word = query.is_ascii() && !query.contains(char::is_whitespace);
     let is_misspelt = |heading: &Heading| strsim::damerau_levenshtein(heading.id, query) == 1;
     if is_word && query.contains('-') && Heading::listed().any(is_misspelt) {
         return QueryResult::Near(alike(query));
     }
-    match understand(query, matcher) {
+    match understand(query, &INDEX) {
         nothing if is_word && nothing == Understood::default() => QueryResult::Near(alike(query)),
         understood => QueryResult::Words(understood),
     }
@@ -127,23 +113,23 @@ pub fn share_of(text: &str) -> Option<Share> {
     terms::terms(text).share
 }
 
-fn understand(query: &str, matcher: &dyn Matcher) -> Understood {
-    if let Some(name) = matcher.known(query) {
+fn understand(query: &str, experiments: &BlackBoxIndex) -> Understood {
+    if let Some(name) = index::known(query) {
         return Understood { meant: vec![name], candidates: Vec::new() };
     }
-    let whole = matcher.rank(query);
+    let whole = experiments.rank(query);
     if whole.fit() < FIT_MIN {
         return Understood::default();
     }
     let parts = Some(parts(query)).filter(|parts| parts.len() > 1).unwrap_or_default();
     let (mut meant, mut open) = (Vec::new(), Vec::new());
     for part in parts.iter().take(CANDIDATES) {
-        let ranking = matcher.rank(part);
+        let ranking = experiments.rank(part);
         // A part alone lacks its context, as in "Is that safe?". So it must fit very well, or the whole question must agree.
         let stands_alone = ranking.fit() >= GOOD_FIT_MIN;
         let clear =
             ranking.clear().filter(|id| stands_alone || whole.best().any(|heading| heading.id == *id));
-        match matcher.known(part).or(clear) {
+        match index::known(part).or(clear) {
             Some(name) if meant.contains(&name) => {}
             Some(name) => meant.push(name),
             None if ranking.fit() >= FIT_OF_ANSWER_MIN => open.push(ranking),

@@ -29,6 +29,8 @@ const OTHER_UNITS: &str = "ms s second seconds minute minutes hour hours day day
     datacenters datacentres dcs sites zones racks regions entries 秒 分 小时 天 次 条 个小时 个机房 机房 个数据";
 /// A number after one of these is a name or a goal.
 const OTHER_ROLES: &str = "to figure term index kill no which 到 成 扩 缩 图 第 哪 每 同 另";
+/// Two numbers with one of these between them are the sizes of two clusters.
+const COMPARING: &str = "than vs versus compared 比";
 /// A Chinese numeral is a count only before one of these, or next to a word of loss. Elsewhere it is part of a word.
 const MEASURES: &str = "台 个 块 节点 副本 机 实例 成员";
 /// The most words between a number and its word of loss.
@@ -58,6 +60,9 @@ fn of_counts(words: &[String], counts: &[(usize, u32)]) -> Option<(Share, [usize
     let (distance, list, at, part) = parts
         .filter_map(|&(at, part)| fate(words, at).map(|(distance, list)| (distance, list, at, part)))
         .min()?;
+    if (at.min(all_at)..at.max(all_at)).any(|between| begins(words, between, COMPARING)) {
+        return None;
+    }
     let is_of = || words[at..all_at].iter().any(|word| ["of", "in", "among"].contains(&word.as_str()));
     if at < all_at && !is_of() && fate(words, all_at).is_some_and(|(nearer, _)| nearer < distance) {
         return Some((Share::Untold, [all_at, at]));

@@ -8,6 +8,7 @@ fn answered(query: &str) -> Vec<&'static str> {
     let names = match find(query) {
         QueryResult::Named(name) => vec![name],
         QueryResult::Words(understood) => understood.meant,
+        QueryResult::Broad(broad) => return vec![&broad.id],
         QueryResult::Near(_) | QueryResult::NoNumber(_) => Vec::new(),
     };
     let entries = |name: &'static str| match Heading::of(name) {
@@ -163,7 +164,7 @@ fn people_in_trouble_find_their_question() {
         ("half of the nodes crashed", "majority-down"),
         ("clock drift", "clock-jump-forward-back"),
         ("时钟漂移", "clock-jump-forward-back"),
-        ("stale read", "read-lagging-follower"),
+        ("stale read", "stale-reads"),
         ("写入超时", "cas-unknown"),
     ] {
         assert_eq!(shown(query).first(), Some(&wanted), "{query}: {:?}", shown(query));
@@ -279,6 +280,8 @@ fn numbers_tell_whether_a_majority_is_left() {
         "一主两从，主挂了",
         "kill -9 on 3 nodes",
         "one server, one crash",
+        "do six nodes survive more failures than five",
+        "四台比三台能多挂一台吗",
     ];
     for (texts, share) in [
         (&most[..], Some(Share::Most)),
@@ -334,6 +337,12 @@ fn a_question_of_two_parts_gets_two_answers() {
         answered("What if the master's drive fills up, and what if someone sets the clock back an hour?");
     assert_eq!(both, ["disk-full-leader", "clock-jump-forward-back"]);
     assert_eq!(answered("What if the master's drive fills up? Is that bad?"), ["disk-full-leader"]);
+}
+
+#[test]
+fn a_broad_question_gives_way_to_that_of_the_store_which_it_names() {
+    assert_eq!(answered("is acmedb linearizable"), ["linearizable"]);
+    assert_eq!(answered("are zookeeper reads linearizable"), ["real-zookeeper"]);
 }
 
 #[test]

@@ -26,7 +26,7 @@ const GAP_MAX: usize = 4;
 #[derive(Debug)]
 pub struct Wording<'c> {
     /// With `leader-hit` or `follower-hit` for the role.
-    pub(super) meanings: Vec<&'c str>,
+    pub(crate) meanings: Vec<&'c str>,
     /// The fault that the question names, if its symptom would lead to another question.
     pub(super) named_fault: Option<NamedFault<'c>>,
     /// The meanings of the faults that the question denies.

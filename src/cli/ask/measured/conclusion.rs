@@ -1,6 +1,7 @@
 //! The heading of a broad question, and the one sentence that answers it.
 //!
-//! Invariant: the sentence claims only what the rows showed. A row that was not run, or that cannot tell, never counts as a "no".
+//! Invariant: the sentence claims only what the rows showed. A row that was not run, or that cannot tell, never counts as clean.
+//! The sentence has no "yes" or "no", because the user may have asked the opposite of the title.
 
 use std::fmt::Write as _;
 
@@ -22,8 +23,14 @@ struct Evidence<'a> {
 
 pub(super) fn heading(opening: &str, broad: &BroadQuestion, args: &Args, language: Language) -> String {
     let style = Style::of(&std::io::stdout());
+    let bundled = localized!(
+        language,
+        "没有指定存储，所以测的是自带的 Raft 存储。要测别的存储，请加上 --store。\n",
+        "No store is named, so this measures the bundled Raft store. Use --store for another one.\n"
+    );
+    let store = if args.store.is_none() { bundled.as_str() } else { "" };
     format!(
-        "{opening}{}\n{}\n",
+        "{opening}{}\n{}\n{store}",
         style.bold(broad.title.text(language)),
         style.faint(&args.command(&broad.id))
     )
@@ -76,9 +83,9 @@ fn sentence(broad: &BroadQuestion, answers: &[Answer], language: Language) -> St
     });
     let rows: Vec<Evidence<'_>> = rows.collect();
     let (finding, decided) = match broad.concern {
-        Concern::LostWrites => yes_or_no(&rows, &LOST_WRITES, language),
-        Concern::StaleReads => yes_or_no(&rows, &STALE_READS, language),
-        Concern::Linearizability => yes_or_no(&rows, &NOT_LINEARIZABLE, language),
+        Concern::LostWrites => harm(&rows, &LOST_WRITES, language),
+        Concern::StaleReads => harm(&rows, &STALE_READS, language),
+        Concern::Linearizability => harm(&rows, &NOT_LINEARIZABLE, language),
         Concern::FailoverTime => outages(&rows, language),
     };
     let (all, open) = (rows.len(), rows.len() - decided);
@@ -105,38 +112,29 @@ fn sentence(broad: &BroadQuestion, answers: &[Answer], language: Language) -> St
     }
 }
 
-/// A question about one harm to the data, with its words in Chinese and in English.
-struct YesOrNo {
+/// The harm that a question is about, with its words in Chinese and in English.
+struct HarmToData {
     /// Whether a run has shown it. `None` if the run cannot tell.
     is_shown: fn(&Answer) -> Option<bool>,
-    /// The short answer to the question if the harm was seen, and if it was not.
-    if_seen: [&'static str; 2],
-    if_not_seen: [&'static str; 2],
     seen: [&'static str; 2],
     not_seen: [&'static str; 2],
 }
 
-const LOST_WRITES: YesOrNo = YesOrNo {
+const LOST_WRITES: HarmToData = HarmToData {
     is_shown: has_lost_writes,
-    if_seen: ["会", "Yes"],
-    if_not_seen: ["在这些运行中没有", "Not in these runs"],
-    seen: ["丢失了已确认的写入", "acknowledged writes were lost"],
+    seen: ["有写入丢失", "Writes were lost"],
     not_seen: ["没有丢失已确认的写入", "no acknowledged write was lost"],
 };
 
-const STALE_READS: YesOrNo = YesOrNo {
+const STALE_READS: HarmToData = HarmToData {
     is_shown: has_stale_reads,
-    if_seen: ["会", "Yes"],
-    if_not_seen: ["在这些运行中没有", "Not in these runs"],
-    seen: ["读到了旧数据", "reads were stale"],
+    seen: ["读到了旧数据", "Reads were stale"],
     not_seen: ["没有读到旧数据", "no read was stale"],
 };
 
-const NOT_LINEARIZABLE: YesOrNo = YesOrNo {
+const NOT_LINEARIZABLE: HarmToData = HarmToData {
     is_shown: violates_linearizability,
-    if_seen: ["不是", "No"],
-    if_not_seen: ["这些运行没有发现反例", "These runs found no counterexample"],
-    seen: ["历史不满足线性一致性", "the history was not linearizable"],
+    seen: ["历史不满足线性一致性", "The history was not linearizable"],
     not_seen: [
         "没有读到旧数据，也没有丢失已确认的写入",
         "no read was stale and no acknowledged write was lost",
@@ -176,7 +174,7 @@ fn has_stale_reads(answer: &Answer) -> Option<bool> {
 }
 
 /// The finding, and the number of rows that it rests on.
-fn yes_or_no(rows: &[Evidence<'_>], question: &YesOrNo, language: Language) -> (String, usize) {
+fn harm(rows: &[Evidence<'_>], question: &HarmToData, language: Language) -> (String, usize) {
     let result =
         |row: &Evidence<'_>| row.answers.iter().filter_map(|answer| (question.is_shown)(answer)).max();
     let with = |wanted: bool| -> Vec<&str> {
@@ -185,17 +183,17 @@ fn yes_or_no(rows: &[Evidence<'_>], question: &YesOrNo, language: Language) -> (
     let (harmed, spared) = (with(true), with(false));
     let words = |[zh, en]: [&'static str; 2]| localized!(language, zh, en);
     let finding = if harmed.is_empty() {
-        let (answer, what) = (words(question.if_not_seen), words(question.not_seen));
+        let what = words(question.not_seen);
         let when = localized!(language, spared.join("、"), joined(&spared, "or when"));
         localized!(
             language,
-            "{answer}：{when}时，{what}，其他故障没有测试",
-            "{answer}: {what} when {when}, and other faults were not tested"
+            "在这些运行中，{when}时{what}，其他故障没有测试",
+            "In these runs, {what} when {when}, and other faults were not tested"
         )
     } else {
-        let (answer, what) = (words(question.if_seen), words(question.seen));
+        let what = words(question.seen);
         let when = localized!(language, harmed.join("、"), joined(&harmed, "and when"));
-        localized!(language, "{answer}：{when}时，{what}", "{answer}: {what} when {when}")
+        localized!(language, "{when}时，{what}", "{what} when {when}")
     };
     (finding, harmed.len() + spared.len())
 }

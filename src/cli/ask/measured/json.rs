@@ -43,5 +43,10 @@ fn measured(answered: &Answered, language: Language) -> Value {
             rows.push(value);
         }
     }
-    json!({ "relation": answered.question.relation, "rows": rows, "conclusion": answered.conclusion(language) })
+    json!({
+        "relation": answered.question.relation,
+        "rows": rows,
+        "closest": answered.question.closest.as_ref().map(|row| &row.question),
+        "conclusion": answered.conclusion(language),
+    })
 }

@@ -15,13 +15,12 @@ use select::Question;
 use suite::{Language, localized};
 use util::exit::{Exit, Failure};
 
-use super::scope::Scope;
 use super::{Args, choose, pick};
 use crate::cli::{failure, stores};
 use crate::interrupt::{self, runner};
 use catalogue::black_box::{BlackBoxIndex, Relation};
 use catalogue::results::Results;
-use catalogue::{Catalogue, CatalogueEntry, Heading, StoreCatalogue};
+use catalogue::{Catalogue, CatalogueEntry, Heading};
 
 /// A cluster mostly waits for its timers, but several that start at once would slow each other down.
 const JOBS_MAX: usize = 3;
@@ -77,18 +76,15 @@ pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
         select::all(&index)
     } else if let Some(group) = &args.group {
         select::of_group(&index, &choose::of_group(group)?)
-    } else if let Some(question) = select::by_row_id(&index, query.trim())
-        .or_else(|| select::by_title(&index, &query))
-        .map_or_else(|| select::of_role(&index, &query, args), |question| Ok(Some(question)))?
-        .or_else(|| select::broad(&index, query.trim()))
-    {
+    } else if let Some(question) = select::by_row_id(&index, query.trim()) {
+        vec![question]
+    } else if let Some(question) = select::of_role(&index, &query, args)? {
         vec![question]
     } else {
-        let store = StoreCatalogue::new(&index, &subject)?;
-        let chosen = choose::chosen(args, Scope::Store(&store), language)?;
+        let chosen = choose::chosen(args, language)?;
         open.clone_from(&chosen.open);
         let wording = args.cell.is_empty().then_some(query.as_str());
-        select::of_names(&index, &chosen, wording, &mut subject)?
+        select::of_chosen(&index, &chosen, wording, &mut subject)?
     };
     if questions.is_empty() && args.browse.is_some() {
         return Ok(Exit::AsExpected);

@@ -1,17 +1,17 @@
 //! Chooses the rows that answer a question on a store.
 //!
-//! Invariant: the words of a question only narrow the rows down, or lead to a scenario with the same fault. A question whose rows
-//! contradict them gets here only if the user has picked it, and then all its rows are run.
+//! Invariant: the question stays the one that was matched. Its words only narrow the rows down, or lead to a scenario with the same
+//! fault. Rows that contradict the words are not run, unless the user has picked their question.
 
-use answers::{Row, Subject};
+use answers::{NotTested, Row, Subject};
 use checker::history::visible;
 use suite::scenario::Hits;
 use util::exit::Failure;
 
 use crate::cli::ask::Args;
 use crate::cli::ask::choose::Chosen;
-use catalogue::black_box::{BlackBoxIndex, BroadQuestion, Relation};
-use catalogue::{Affected, Catalogue, Heading, RoleFault};
+use catalogue::black_box::{BlackBoxIndex, BroadQuestion, Mismatch, Relation};
+use catalogue::{Affected, Catalogue, Heading, RoleFault, Wording};
 
 /// A larger cluster is started only if `--nodes` asks for it.
 const ADOPTED_SIZE_MAX: u16 = 7;
@@ -23,6 +23,10 @@ pub(super) struct Question {
     pub(super) id: String,
     pub(super) relation: Relation,
     pub(super) rows: Vec<Row>,
+    /// A row of a scenario that is about the same subject, but does not answer the question. It is named, and not run.
+    pub(super) closest: Option<Row>,
+    /// How the user's words contradict that scenario.
+    pub(super) mismatch: Option<Mismatch>,
     /// How a count in the user's words has chosen the rows.
     pub(super) reading: Option<Reading>,
     /// Whether `--all` or `--group` has chosen it.
@@ -39,7 +43,22 @@ pub(super) struct Reading {
 impl Question {
     fn new(id: &str, relation: Relation, rows: Vec<&Row>) -> Self {
         let rows = rows.into_iter().cloned().collect();
-        Self { id: id.to_owned(), relation, rows, reading: None, is_one_of_many: false, broad: None }
+        Self {
+            id: id.to_owned(),
+            relation,
+            rows,
+            closest: None,
+            mismatch: None,
+            reading: None,
+            is_one_of_many: false,
+            broad: None,
+        }
+    }
+
+    /// Takes the rows out, because they answer another question.
+    fn only_name_rows(&mut self) {
+        self.relation = Relation::Related;
+        self.closest = std::mem::take(&mut self.rows).pop();
     }
 }
 
@@ -55,8 +74,7 @@ pub(super) fn all(index: &BlackBoxIndex) -> Vec<Question> {
 
 /// The questions of the catalogue that no scenario answers. A store gets their general answers.
 pub(super) fn general(index: &BlackBoxIndex) -> Vec<&'static Heading> {
-    let is_measured = |id| index.link(id).is_some_and(|link| link.relation == Relation::Same);
-    Heading::listed().filter(|heading| !is_measured(heading.id)).collect()
+    Heading::listed().filter(|heading| !index.is_measurable(heading.id)).collect()
 }
 
 /// The scenarios that the questions of a group lead to. If there is none, as for the symptoms, it is those questions.
@@ -83,15 +101,6 @@ pub(super) fn by_row_id(index: &BlackBoxIndex, id: &str) -> Option<Question> {
     Some(Question::new(&rows.first()?.question.clone(), Relation::Same, rows))
 }
 
-/// The scenario whose title this is, as `--list` prints it.
-pub(super) fn by_title(index: &BlackBoxIndex, query: &str) -> Option<Question> {
-    let letters = |text: &str| text.to_lowercase().replace(|sign: char| !sign.is_alphanumeric(), "");
-    let is_title =
-        |row: &&Row| [&row.title.en, &row.title.zh].iter().any(|title| letters(title) == letters(query));
-    let scenario = &index.rows().iter().find(is_title)?.question;
-    Some(Question::new(scenario, Relation::Same, index.rows_of(scenario)))
-}
-
 /// The rows of the role of the store file that these words aim at. It fails if no such row has their fault.
 pub(super) fn of_role(index: &BlackBoxIndex, query: &str, args: &Args) -> Result<Option<Question>, Failure> {
     let Some((role, fault, mut rows)) = index.role_in(query) else { return Ok(None) };
@@ -114,20 +123,21 @@ pub(super) fn of_role(index: &BlackBoxIndex, query: &str, args: &Args) -> Result
     Ok(Some(Question::new(&id, Relation::Same, rows)))
 }
 
-/// The broad question that has this name, or that these words ask.
-pub(super) fn broad(index: &BlackBoxIndex, query: &str) -> Option<Question> {
-    let broad = index.broad_question(query)?;
+fn of_broad(index: &BlackBoxIndex, broad: &BroadQuestion) -> Question {
     let rows = broad.rows.iter().flat_map(|row| index.rows_of(&row.id)).collect();
-    Some(Question { broad: Some(broad.clone()), ..Question::new(&broad.id, Relation::Same, rows) })
+    Question { broad: Some(broad.clone()), ..Question::new(&broad.id, Relation::Same, rows) }
 }
 
-/// The questions with these names or numbers. `wording` narrows their rows down, and a cluster size in it becomes that of `subject`, if the store allows it.
-pub(super) fn of_names(
+/// The chosen questions with their rows. `wording` narrows their rows down, and a cluster size in it becomes that of `subject`, if the store allows it.
+pub(super) fn of_chosen(
     index: &BlackBoxIndex,
     chosen: &Chosen,
     wording: Option<&str>,
     subject: &mut Subject,
 ) -> Result<Vec<Question>, Failure> {
+    if let Some(broad) = chosen.broad {
+        return Ok(vec![of_broad(index, broad)]);
+    }
     let names: Vec<&str> = chosen.names.iter().map(String::as_str).collect();
     let catalogue = Catalogue::part(&names)?;
     let mut questions: Vec<Question> = Vec::new();
@@ -138,8 +148,13 @@ pub(super) fn of_names(
         if let Some(wording) = wording
             && chosen.is_in_words
             && chosen.names.len() == 1
+            && let Some(mismatch) = narrow(&mut question, index, &index.wording(wording), subject)?
+            && !chosen.is_picked
         {
-            narrow(&mut question, index, wording, subject)?;
+            question.mismatch = Some(mismatch);
+            question.only_name_rows();
+        } else if question.relation == Relation::Related {
+            question.only_name_rows();
         }
         if questions.iter().all(|earlier| earlier.id != question.id) {
             questions.push(question);
@@ -155,10 +170,7 @@ fn linked(index: &BlackBoxIndex, id: &str, subject: &Subject) -> Result<Question
     let mut rows = Vec::new();
     for target in &link.targets {
         let of_target = index.rows_of(target);
-        let mut can_run = false;
-        for row in &of_target {
-            can_run |= subject.obstacle(row)?.is_none();
-        }
+        let can_run = can_run(&of_target, subject)?;
         if can_run || target == id || link.relation == Relation::Same {
             rows.extend(of_target);
         }
@@ -169,31 +181,54 @@ fn linked(index: &BlackBoxIndex, id: &str, subject: &Subject) -> Result<Question
     Ok(Question::new(id, link.relation, rows))
 }
 
+fn can_run(rows: &[&Row], subject: &Subject) -> Result<bool, Failure> {
+    rows.iter().try_fold(false, |can_run, row| Ok(can_run || subject.obstacle(row)?.is_none()))
+}
+
+/// Leaves the rows that fit the words. If none does, it changes no row, and returns why.
 fn narrow(
     question: &mut Question,
     index: &BlackBoxIndex,
-    query: &str,
+    wording: &Wording<'_>,
     subject: &mut Subject,
-) -> Result<(), Failure> {
-    let Some(scenario) = question.rows.first().map(|row| row.question.clone()) else { return Ok(()) };
-    let wording = index.wording(query);
+) -> Result<Option<Mismatch>, Failure> {
     if question.relation != Relation::Same {
-        question.rows.retain(|row| !index.is_denied(row, &wording));
-        return Ok(());
+        question.rows.retain(|row| !index.is_denied(row, wording));
+        return Ok(None);
     }
-    let counted = wording.affected.filter(|_| index.family_of(&scenario).is_some());
+    let Some(first) = question.rows.first() else { return Ok(None) };
+    let scenario = instead_of_leader(&first.question, index, wording, subject)?.unwrap_or(&first.question);
+    let counted = wording.affected.filter(|_| index.family_of(scenario).is_some());
     let cluster_size = match counted {
         Some(affected) => adopt_size(affected, subject)?,
         None => subject.control_suite(None)?.system.nodes.into(),
     };
-    let hits = wording.hits(cluster_size);
-    let Ok(rows) = index.fitting(&scenario, hits, wording.role) else { return Ok(()) };
-    if counted.is_some_and(|affected| !matches!(affected, Affected::Named(_))) {
-        question.reading = hits.map(|hits| Reading { hits, cluster_size });
+    match index.fitting(scenario, wording, cluster_size) {
+        Ok(rows) => question.rows = rows.into_iter().cloned().collect(),
+        Err(mismatch) => return Ok(Some(mismatch)),
     }
-    question.id.clone_from(&rows[0].question);
-    question.rows = rows.into_iter().cloned().collect();
-    Ok(())
+    if counted.is_some_and(|affected| !matches!(affected, Affected::Named(_))) {
+        question.reading = wording.hits(cluster_size).map(|hits| Reading { hits, cluster_size });
+    }
+    Ok(None)
+}
+
+/// Another scenario with the fault of the words, if this one needs a leader that the store lacks and the words do not ask about.
+fn instead_of_leader<'i>(
+    scenario: &str,
+    index: &'i BlackBoxIndex,
+    wording: &Wording<'_>,
+    subject: &Subject,
+) -> Result<Option<&'i str>, Failure> {
+    let lacks_leader = |row: &Row| matches!(subject.obstacle(row), Ok(Some(NotTested::MissingKeys { keys })) if keys == ["leader"]);
+    if wording.role.is_none() && index.rows_of(scenario).into_iter().all(lacks_leader) {
+        for other in index.cued_scenarios(wording) {
+            if can_run(&index.rows_of(other), subject)? {
+                return Ok(Some(other));
+            }
+        }
+    }
+    Ok(None)
 }
 
 /// Returns the size of the cluster that the question is about.

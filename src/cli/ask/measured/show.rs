@@ -8,17 +8,17 @@ use checker::history::visible;
 use checker::verdict::counted;
 use report::Style;
 use stores::described::UNKNOWN_VERSION;
-use suite::scenario::{Hits, Topic};
+use suite::scenario::{Hits, TargetRole, Topic};
 use suite::{Language, localized};
 
 use super::Answered;
-use super::select::Reading;
+use super::select::{Question, Reading};
 use crate::cli::ask::sentence::sentence;
 use crate::cli::ask::show::{by_group, prose};
 use crate::cli::ask::{Args, symptom};
-use catalogue::black_box::Relation;
+use catalogue::black_box::{Mismatch, Relation};
 use catalogue::symptom::CauseTest;
-use catalogue::{Catalogue, CatalogueEntry, EntryAnswer, Heading};
+use catalogue::{Catalogue, EntryAnswer, Heading};
 
 const INDENT: &str = "      ";
 
@@ -26,7 +26,7 @@ fn style() -> Style {
     Style::of(&std::io::stdout())
 }
 
-/// The question, and what is run for it if that is another question.
+/// The question, and the experiment that is run for it.
 pub(super) fn heading(
     opening: &str,
     answered: &Answered,
@@ -36,23 +36,31 @@ pub(super) fn heading(
 ) -> String {
     let style = style();
     let question = &answered.question;
-    let scenario = question.rows.last().map(|row| (row.title.text(language), row.question.as_str()));
     let titled = |opening: &str, title: &str, id: &str| {
         format!("{opening}{}\n{}\n", style.bold(title.trim()), style.faint(&args.command(id)))
     };
-    let entry = catalogue.entry(&question.id);
-    let Some(entry) = entry.filter(|_| question.relation != Relation::Same) else {
-        let (title, id) = scenario.unwrap_or((&question.id, &question.id));
-        let reading = question.reading.map(|source| reading(source, language)).unwrap_or_default();
-        let unmeasured = entry.filter(|_| !question.is_one_of_many && !answered.can_run());
-        let general = unmeasured.map(|entry| general_answer(entry, Relation::Same, catalogue, language));
-        return titled(opening, title, id) + &reading + &general.unwrap_or_default();
+    let scenario = |opening: &str, row: &Row| titled(opening, row.title.text(language), &row.question);
+    let Some(entry) = catalogue.entry(&question.id).filter(|_| !question.is_one_of_many) else {
+        return question.rows.last().map(|row| scenario(opening, row)).unwrap_or_default();
     };
-    let mut text = titled(opening, entry.question.text(language), &entry.id);
+    let title = entry.question.text(language);
+    let mut text = titled(opening, title, &entry.id);
     if let EntryAnswer::Symptom { text: first_look, causes } = &entry.answer {
         return text + &symptom::answer(first_look, causes, args, language);
     }
-    text += &general_answer(entry, question.relation, catalogue, language);
+    if question.relation == Relation::Same && answered.can_run() {
+        let experiment = question.rows.last().map(|row| row.title.text(language)).filter(|own| *own != title);
+        let opening = localized!(language, "对应的实验：", "The experiment: ");
+        text.extend(experiment.map(|experiment| format!("{opening}{experiment}\n")));
+        text.extend(question.reading.map(|source| reading(source, language)));
+        return text;
+    }
+    let answer = catalogue.general_answer(entry).map_or("", |answer| answer.text(language));
+    let label = localized!(language, "一般性的回答是：", " The general answer:");
+    let _ = write!(text, "\n{}{label}\n\n{}", why_not_measured(question, language), prose(answer));
+    if question.relation == Relation::Same {
+        return text;
+    }
     text.push('\n');
     if let Some(test) = CauseTest::of_rules_on(&entry.id) {
         let opening = localized!(
@@ -62,53 +70,72 @@ pub(super) fn heading(
         );
         let _ = writeln!(text, "{opening}{}\n", symptom::command(&test, args));
     }
-    match scenario {
-        Some((title, id)) => {
-            let opening = localized!(
+    text + &match (question.rows.last(), &question.closest) {
+        (Some(row), _) => scenario(
+            &localized!(
                 language,
-                "可以实测的最接近的问题：",
-                "The closest question that can be measured: "
-            );
-            text + &titled(&opening, title, id)
-        }
-        None => {
+                "违反这条规则的存储可能通不过这个实验：",
+                "A store that breaks this rule may fail this experiment: "
+            ),
+            row,
+        ),
+        (None, Some(row)) => scenario(
+            &localized!(
+                language,
+                "没有在你的存储上运行任何实验。可以实测的最接近的问题：",
+                "Nothing was run on your store. The closest question that can be measured: "
+            ),
+            row,
+        ),
+        (None, None) => {
             let nothing = localized!(
                 language,
                 "没有相近的问题可以实测。全部问题：",
                 "No question near it can be measured. All that can: "
             );
-            format!("{text}{nothing}{}\n", args.command("--list"))
+            format!("{nothing}{}\n", args.command("--list"))
         }
     }
 }
 
-/// The answer of the catalogue, after a sentence that says why it was not measured.
-fn general_answer(
-    entry: &CatalogueEntry,
-    relation: Relation,
-    catalogue: &Catalogue,
-    language: Language,
-) -> String {
-    let title = entry.question.text(language).trim();
-    let reason = match relation {
-        Relation::Same => localized!(
+fn why_not_measured(question: &Question, language: Language) -> String {
+    match (question.mismatch, question.relation) {
+        (Some(Mismatch::Role(TargetRole::Follower)), _) => localized!(
             language,
-            "这个问题无法在这个存储上实测。对于“{title}”，一般性的回答是：",
-            "This question cannot be measured on this store. The general answer to \"{title}\":"
+            "你问的是 follower，而最接近的实验把故障注入 leader。",
+            "You ask about a follower, but the closest experiment injects its fault into the leader."
         ),
-        Relation::Rule => localized!(
+        (Some(Mismatch::Role(TargetRole::Leader)), _) => localized!(
             language,
-            "这个问题问的是 Raft 的一条规则，真实的存储没有这样的开关。一般性的回答是：",
-            "This question is about a rule of Raft, and a real store has no switch for it. The general answer:"
+            "你问的是 leader，而最接近的实验把故障注入 follower。",
+            "You ask about the leader, but the closest experiment injects its fault into a follower."
         ),
-        Relation::Related => localized!(
+        (Some(Mismatch::Count), _) => localized!(
             language,
-            "这个问题无法通过从外部做实验来回答。一般性的回答是：",
-            "No experiment from outside a store answers this question. The general answer:"
+            "最接近的实验中，发生故障的节点数与你问的不同。",
+            "The closest experiment injects its fault into another number of nodes than you ask about."
         ),
-    };
-    let answer = catalogue.general_answer(entry).map_or("", |answer| answer.text(language));
-    format!("\n{reason}\n\n{}", prose(answer))
+        (Some(Mismatch::DeniedFault), _) => localized!(
+            language,
+            "最接近的实验注入的正是你排除了的故障。",
+            "The closest experiment injects a fault that your question rules out."
+        ),
+        (None, Relation::Same) => localized!(
+            language,
+            "这个问题无法在这个存储上实测。",
+            "This question cannot be measured on this store."
+        ),
+        (None, Relation::Rule) => localized!(
+            language,
+            "这个问题问的是 Raft 的一条规则，真实的存储没有这样的开关。",
+            "This question is about a rule of Raft, and a real store has no switch for it."
+        ),
+        (None, Relation::Related) => localized!(
+            language,
+            "这个问题无法通过从外部做实验来回答。",
+            "No experiment from outside a store answers this question."
+        ),
+    }
 }
 
 fn reading(Reading { hits, cluster_size }: Reading, language: Language) -> String {

@@ -3,12 +3,13 @@
 use answers::{NotTested, Numbers, Service};
 
 use super::*;
+use crate::cli::ask::openings_tests::replies;
 use catalogue::black_box::BlackBoxIndex;
 
 /// The English sentence, after `change` has edited answers in which nothing went wrong and writes stopped for 1.2 s.
 fn concluded(id: &str, change: impl Fn(&mut Vec<Answer>)) -> String {
     let index = BlackBoxIndex::read().unwrap();
-    let broad = index.broad_question(id).unwrap();
+    let broad = index.broad_questions().iter().find(|broad| broad.id == id).unwrap();
     let writes = Outage { ms: 1200, lasted_until_healing: false, after_healing_ms: None, has_ended: true };
     let service =
         Service { writes: Some(writes), reads: None, limit_ms: 5000, before_fault: None, during_fault: None };
@@ -22,21 +23,23 @@ fn concluded(id: &str, change: impl Fn(&mut Vec<Answer>)) -> String {
     };
     let mut answers = broad.rows.iter().flat_map(|row| index.rows_of(&row.id)).map(safe).collect();
     change(&mut answers);
-    assert!(sentence(broad, &answers, Language::Zh).ends_with('。'));
-    sentence(broad, &answers, Language::En)
+    let [zh, en] = [Language::Zh, Language::En].map(|language| sentence(broad, &answers, language));
+    assert!(zh.ends_with('。'));
+    assert_eq!(replies([zh.as_str(), &en]), [""; 0]);
+    en
 }
 
 #[test]
-fn a_loss_in_any_run_is_a_yes_that_names_only_its_situation() {
+fn a_loss_in_any_run_is_named_with_only_its_situation() {
     let text = concluded("lost-writes", |answers| {
         answers.push(Answer { data: Some(Data::Lost), ..answers[0].clone() });
         answers[1].data = Some(Data::Stale);
     });
-    assert_eq!(text, "Yes: acknowledged writes were lost when the leader crashed.");
+    assert_eq!(text, "Writes were lost when the leader crashed.");
 }
 
 #[test]
-fn a_no_rests_only_on_the_rows_that_can_tell() {
+fn a_clean_result_rests_only_on_the_rows_that_can_tell() {
     let text = concluded("lost-writes", |answers| {
         answers.truncate(4);
         answers[1].verdict = AnswerVerdict::NotTested;
@@ -45,7 +48,7 @@ fn a_no_rests_only_on_the_rows_that_can_tell() {
     });
     assert_eq!(
         text,
-        "Not in these runs: no acknowledged write was lost when the leader crashed, and other faults were not tested; \
+        "In these runs, no acknowledged write was lost when the leader crashed, and other faults were not tested; \
          5 of the 6 situations gave no result."
     );
     assert!(concluded("lost-writes", Vec::clear).starts_with("There is no answer"));
@@ -53,9 +56,9 @@ fn a_no_rests_only_on_the_rows_that_can_tell() {
 
 #[test]
 fn stale_reads_count_although_the_store_file_allows_them() {
-    assert!(concluded("stale-reads", |_| {}).starts_with("Not in these runs: no read was stale"));
+    assert!(concluded("stale-reads", |_| {}).starts_with("In these runs, no read was stale"));
     let text = concluded("stale-reads", |answers| answers[0].numbers.as_mut().unwrap().stale_reads = Some(3));
-    assert_eq!(text, "Yes: reads were stale when a follower was cut off.");
+    assert_eq!(text, "Reads were stale when a follower was cut off.");
 }
 
 #[test]
@@ -75,9 +78,9 @@ fn the_wait_of_a_scenario_is_no_failover_time() {
 fn either_harm_refutes_linearizability_and_a_clean_row_must_rule_out_both() {
     for data in [Data::Stale, Data::Lost] {
         let text = concluded("linearizable", |answers| answers[0].data = Some(data));
-        assert_eq!(text, "No: the history was not linearizable when a follower was cut off.");
+        assert_eq!(text, "The history was not linearizable when a follower was cut off.");
     }
     let text = concluded("linearizable", |answers| answers[0].numbers.as_mut().unwrap().stale_reads = None);
-    assert!(text.starts_with("These runs found no counterexample: "), "{text}");
+    assert!(text.starts_with("In these runs, no read was stale and "), "{text}");
     assert!(text.ends_with("1 of the 9 situations gave no result."), "{text}");
 }

@@ -1,28 +1,101 @@
 //! Questions in the words of operators, and the rows that they reach on a store.
 
+use catalogue::{QueryResult, Understood, find};
+
 use super::*;
-use catalogue::{QueryResult, StoreCatalogue, Understood, find};
+
+/// Questions that are not in the index. A line has the right entries or `-`, a tab, and the question.
+const BUILDERS: &str = include_str!("../../../../../harness/catalogue/src/matching/measured/builders.tsv");
+const MEASURED: [&str; 5] = [
+    BUILDERS,
+    include_str!("../../../../../harness/catalogue/src/matching/measured/blind.tsv"),
+    include_str!("../../../../../harness/catalogue/src/matching/measured/technical.tsv"),
+    include_str!("../../../../../harness/catalogue/src/matching/measured/vague.tsv"),
+    include_str!("operators.tsv"),
+];
 
 fn subject(nodes: Option<u16>) -> Subject {
     crate::cli::ask::subject(Some("etcd-gateway".as_ref()), &[], nodes).unwrap()
 }
 
-fn understood(index: &BlackBoxIndex, query: &str, subject: &Subject) -> Understood {
-    match StoreCatalogue::new(index, subject).unwrap().find(query) {
-        QueryResult::Words(understood) => understood,
-        other => panic!("{query}: {other:?}"),
+/// What a text means, and else its candidates.
+fn chosen(query: &str) -> Result<Chosen, Vec<&'static str>> {
+    match find(query) {
+        QueryResult::Named(name) => Ok(Chosen { names: vec![name.to_owned()], ..Chosen::default() }),
+        QueryResult::Broad(broad) => Ok(Chosen { broad: Some(broad), ..Chosen::default() }),
+        QueryResult::Words(Understood { meant, candidates }) if meant.is_empty() => {
+            Err(candidates.iter().map(|heading| heading.id).collect())
+        }
+        QueryResult::Words(Understood { meant, .. }) => Ok(Chosen {
+            names: meant.into_iter().map(str::to_owned).collect(),
+            is_in_words: true,
+            ..Chosen::default()
+        }),
+        QueryResult::Near(_) | QueryResult::NoNumber(_) => Err(Vec::new()),
     }
+}
+
+/// The questions of a text with their rows on a store, and else its candidates.
+fn outcome(
+    index: &BlackBoxIndex,
+    query: &str,
+    subject: &mut Subject,
+) -> Result<Vec<Question>, Vec<&'static str>> {
+    Ok(of_chosen(index, &chosen(query)?, Some(query), subject).unwrap())
+}
+
+fn only_question(index: &BlackBoxIndex, query: &str, subject: &mut Subject) -> Question {
+    let mut questions =
+        outcome(index, query, subject).unwrap_or_else(|open| panic!("{query} may mean {open:?}"));
+    assert_eq!(questions.len(), 1, "{query}");
+    questions.remove(0)
 }
 
 /// The size of the cluster, the relation, and the rows.
 fn reached(index: &BlackBoxIndex, query: &str, nodes: Option<u16>) -> (Option<u16>, Relation, Vec<String>) {
     let mut subject = subject(nodes);
-    let names = understood(index, query, &subject).meant;
-    let chosen =
-        Chosen { names: names.into_iter().map(str::to_owned).collect(), is_in_words: true, open: Vec::new() };
-    let questions = of_names(index, &chosen, Some(query), &mut subject).unwrap();
-    let [question] = questions.as_slice() else { panic!("{query} means {} questions", questions.len()) };
+    let question = only_question(index, query, &mut subject);
     (subject.nodes, question.relation, question.rows.iter().map(Row::id).collect())
+}
+
+fn broad(index: &BlackBoxIndex, query: &str) -> Option<Question> {
+    Some(of_broad(index, chosen(query).ok()?.broad?))
+}
+
+#[test]
+fn a_store_of_any_size_gets_the_question_of_an_empty_folder() {
+    let index = BlackBoxIndex::read().unwrap();
+    let stores = [subject(None), subject(Some(5))];
+    let queries = MEASURED.into_iter().flat_map(str::lines).filter_map(|line| line.split_once('\t'));
+    for ((_, query), store) in queries.step_by(testkit::quick_or_full(4, 1)).zip(stores.iter().cycle()) {
+        let Ok(chosen) = chosen(query) else { continue };
+        let best = |name: &String| match Heading::of(name) {
+            Some(_) => name.clone(),
+            None => Catalogue::part(&[name]).unwrap().number(name).unwrap().best.clone(),
+        };
+        let without_store = chosen.names.iter().map(best).chain(chosen.broad.map(|broad| broad.id.clone()));
+        let questions = of_chosen(&index, &chosen, Some(query), &mut store.clone()).unwrap();
+        let with_store = Vec::from_iter(questions.into_iter().map(|question| question.id));
+        assert_eq!(with_store, Vec::from_iter(without_store), "{query}");
+    }
+}
+
+#[test]
+fn the_scenario_of_another_question_is_named_and_not_run() {
+    let index = BlackBoxIndex::read().unwrap();
+    for (query, id, closest, mismatch) in [
+        (
+            "is it ok to add three nodes in one go",
+            "membership-direct-vs-joint",
+            "config-change-in-partition",
+            None,
+        ),
+        ("the disks of all nodes are slow", "slow-disk-leader", "slow-disk-leader", Some(Mismatch::Count)),
+    ] {
+        let question = only_question(&index, query, &mut subject(None));
+        assert_eq!((question.id.as_str(), question.rows.len(), question.mismatch), (id, 0, mismatch));
+        assert_eq!(question.closest.unwrap().question, closest);
+    }
 }
 
 #[test]
@@ -63,34 +136,15 @@ fn each_title_of_the_list_finds_its_scenario() {
     let index = BlackBoxIndex::read().unwrap();
     for row in index.rows() {
         for title in [&row.title.en, &row.title.zh] {
-            assert_eq!(by_title(&index, title).unwrap().id, row.question);
+            assert_eq!(chosen(title).unwrap().names, [row.question.as_str()]);
         }
     }
-}
-
-/// The rows that a text is answered with, and else its candidates.
-fn outcome(catalogue: &StoreCatalogue<'_>, query: &str) -> Result<Vec<Question>, Vec<&'static str>> {
-    let index = catalogue.index();
-    if let Some(question) = broad(index, query) {
-        return Ok(vec![question]);
-    }
-    let QueryResult::Words(Understood { meant, candidates }) = catalogue.find(query) else {
-        return Err(Vec::new());
-    };
-    if meant.is_empty() {
-        return Err(candidates.iter().map(|heading| heading.id).collect());
-    }
-    let chosen =
-        Chosen { names: meant.into_iter().map(str::to_owned).collect(), is_in_words: true, open: Vec::new() };
-    Ok(of_names(index, &chosen, Some(query), &mut subject(None)).unwrap())
 }
 
 /// With `--nocapture`, it prints the figures.
 #[test]
 fn the_words_of_operators_reach_the_right_rows_or_get_candidates() {
     let index = BlackBoxIndex::read().unwrap();
-    let subject = subject(None);
-    let catalogue = StoreCatalogue::new(&index, &subject).unwrap();
     let (mut right, mut open, mut wrong) = (0, 0, Vec::new());
     for line in include_str!("operators.tsv").lines().filter(|line| !line.starts_with('#')) {
         let (labels, query) = line.split_once('\t').unwrap();
@@ -100,8 +154,9 @@ fn the_words_of_operators_reach_the_right_rows_or_get_candidates() {
                 || (!question.rows.is_empty()
                     && question.rows.iter().all(|row| is_label(&row.question) || is_label(&row.id())))
         };
-        match outcome(&catalogue, query) {
+        match outcome(&index, query, &mut subject(None)) {
             Ok(questions) if questions.iter().all(is_right) => right += 1,
+            Ok(questions) if is_label("?") && questions.iter().all(|question| question.rows.is_empty()) => {}
             Ok(questions) => wrong.push(format!("{line} -> {}", questions[0].id)),
             Err(_) if is_label("?") => {}
             Err(_) => open += 1,
@@ -219,73 +274,55 @@ struct Figures {
     unanswered: usize,
 }
 
-/// Counts and prints the outcomes without a store, and with one. A line has the right entries or `-`, a tab, and the question.
-fn measure(file: &str) -> [Figures; 2] {
+/// Counts and prints the outcomes. A question also counts as right if its scenario answers a right one.
+fn measure(file: &str) -> Figures {
     let index = BlackBoxIndex::read().unwrap();
-    let subject = subject(None);
-    let catalogue = StoreCatalogue::new(&index, &subject).unwrap();
-    let mut sums = [Figures::default(), Figures::default()];
+    let mut sum = Figures::default();
     for (labels, query) in file.lines().filter_map(|line| line.split_once('\t')) {
         let is_right = |id: &str| {
             let experiment = |label| index.link(label).filter(|link| link.relation == Relation::Same);
             let is_measured_by = |label| experiment(label).is_some_and(|link| link.targets[0] == id);
             labels.split(' ').any(|label| label == id || is_measured_by(label))
         };
-        let QueryResult::Words(Understood { meant, candidates }) = find(query) else { panic!("{query}") };
-        let general = match meant.is_empty() {
-            true => Err(Vec::from_iter(candidates.iter().map(|heading| heading.id))),
-            false => Ok(Vec::from_iter(meant.into_iter().map(str::to_owned))),
-        };
-        let on_store =
-            outcome(&catalogue, query).map(|all| Vec::from_iter(all.into_iter().map(|one| one.id)));
-        if let (Err(general), Err(on_store)) = (&general, &on_store) {
-            assert_eq!(general, on_store, "{query}");
-        }
-        for (sum, outcome) in sums.iter_mut().zip([general, on_store]) {
-            match outcome {
-                Ok(ids) if ids.iter().any(|id| is_right(id)) => sum.right += 1,
-                Ok(ids) => sum.wrong.push(format!("{query} -> {ids:?}")),
-                Err(_) if labels == "-" => sum.unanswered += 1,
-                Err(ids) if ids.first().is_some_and(|id| is_right(id)) => sum.first_candidate += 1,
-                Err(ids) => sum.missed.push(format!("{query} -> {ids:?}")),
-            }
+        let ids =
+            |questions: Vec<Question>| Vec::from_iter(questions.into_iter().map(|question| question.id));
+        match outcome(&index, query, &mut subject(None)).map(ids) {
+            Ok(ids) if ids.iter().any(|id| is_right(id)) => sum.right += 1,
+            Ok(ids) => sum.wrong.push(format!("{query} -> {ids:?}")),
+            Err(_) if labels == "-" => sum.unanswered += 1,
+            Err(ids) if ids.first().is_some_and(|id| is_right(id)) => sum.first_candidate += 1,
+            Err(ids) => sum.missed.push(format!("{query} -> {ids:?}")),
         }
     }
-    for (name, sum) in ["without a store", "with a store"].into_iter().zip(&sums) {
-        let Figures { right, first_candidate, missed, wrong, unanswered } = sum;
-        missed.iter().for_each(|line| println!("  missed: {line}"));
-        wrong.iter().for_each(|line| println!("  wrong: {line}"));
-        println!(
-            "{name}: right {right}, first candidate {first_candidate}, missed {}, wrong {}, rightly unanswered {unanswered}",
-            missed.len(),
-            wrong.len()
-        );
-    }
-    sums
+    let Figures { right, first_candidate, missed, wrong, unanswered } = &sum;
+    missed.iter().for_each(|line| println!("  missed: {line}"));
+    wrong.iter().for_each(|line| println!("  wrong: {line}"));
+    let [missed, wrong] = [missed, wrong].map(Vec::len);
+    println!(
+        "right {right}, first candidate {first_candidate}, missed {missed}, wrong {wrong}, rightly unanswered {unanswered}"
+    );
+    sum
 }
 
 #[test]
 #[ignore = "measures the file that RAFTCHECK_QUESTIONS names"]
-fn manual_measure_a_file_with_a_store() {
+fn manual_measure_a_file_by_first_candidates() {
     let path = std::env::var("RAFTCHECK_QUESTIONS").expect("RAFTCHECK_QUESTIONS names a file");
-    let [general, _] = measure(&std::fs::read_to_string(path).unwrap());
-    assert!(general.right + general.first_candidate > 0);
+    let sum = measure(&std::fs::read_to_string(path).unwrap());
+    assert!(sum.right + sum.first_candidate > 0);
 }
 
 /// With `--nocapture`, it prints the figures.
 #[test]
-fn the_words_of_builders_find_the_same_questions_with_and_without_a_store() {
-    for sum in measure(include_str!("../../../../../harness/catalogue/src/matching/measured/builders.tsv")) {
-        assert!(sum.wrong.is_empty(), "{sum:#?}");
-        assert!(sum.right + sum.first_candidate >= 9 * sum.missed.len(), "{sum:#?}");
-    }
+fn the_words_of_builders_find_their_questions() {
+    let sum = measure(BUILDERS);
+    assert!(sum.wrong.is_empty(), "{sum:#?}");
+    assert!(sum.right + sum.first_candidate >= 9 * sum.missed.len(), "{sum:#?}");
 }
 
 #[test]
 fn a_denied_fault_is_not_planned() {
     let index = BlackBoxIndex::read().unwrap();
-    let subject = subject(None);
-    let catalogue = StoreCatalogue::new(&index, &subject).unwrap();
     for query in [
         "why does my cluster keep electing new leaders when nothing has crashed",
         "what happens to the leader if there is no partition",
@@ -297,7 +334,7 @@ fn a_denied_fault_is_not_planned() {
         "leader 没有宕机，为什么会重新选举",
         "没有任何节点断电，数据会丢吗",
     ] {
-        let questions = outcome(&catalogue, query).unwrap_or_default();
+        let questions = outcome(&index, query, &mut subject(None)).unwrap_or_default();
         let rows = Vec::from_iter(questions.iter().flat_map(|question| &question.rows).map(Row::id));
         assert!(rows.is_empty(), "{query}: {rows:?}");
     }
