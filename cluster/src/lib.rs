@@ -36,6 +36,7 @@ pub mod process;
 mod process_state;
 mod procfs;
 pub mod programs;
+pub mod quota;
 pub mod running_clock;
 pub mod sandbox;
 mod seccomp;

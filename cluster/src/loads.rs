@@ -18,7 +18,7 @@ use std::time::{Duration, Instant};
 
 use parking_lot::{Mutex, MutexGuard};
 
-use crate::calls::{self, Call, CallHandler, FileCall, Listener, LoadCall};
+use crate::calls::{self, CallHandler, Interest, LoadCall};
 use crate::layer::{self, Layer};
 use crate::{path_alias, tracer};
 use stores::system::NodeCommand;
@@ -163,8 +163,8 @@ fn unread_bytes(pipe: &impl AsRawFd) -> libc::c_int {
 }
 
 impl CallHandler for LoadWatch {
-    fn wants_loads(&self) -> bool {
-        true
+    fn interests(&self) -> &'static [Interest] {
+        &[Interest::Loads]
     }
 
     fn sees_load(&mut self, load: &LoadCall) {
@@ -176,10 +176,6 @@ impl CallHandler for LoadWatch {
             watching.note_process(load.thread);
             watching.note(load.thread, Access::Opened, &load.path);
         }
-    }
-
-    fn takes(&mut self, _: &Arc<Listener>, _: &Call, _: &FileCall) -> bool {
-        false
     }
 }
 

@@ -17,8 +17,15 @@ pub(crate) struct Mount {
     /// The directory of the device that is mounted.
     pub(crate) source: PathBuf,
     pub(crate) point: PathBuf,
+    /// The type of its file system.
+    pub(crate) kind: Vec<u8>,
+}
+
+impl Mount {
     /// Whether this is a trigger of autofs, so that a look at it would mount something.
-    pub(crate) is_trigger: bool,
+    pub(crate) fn is_trigger(&self) -> bool {
+        self.kind == b"autofs"
+    }
 }
 
 impl MountTable {
@@ -34,7 +41,7 @@ impl MountTable {
                 device: fields.next()?.to_owned(),
                 source: unescaped(fields.next()?),
                 point: unescaped(fields.next()?),
-                is_trigger: fields.skip_while(|field| *field != b"-").nth(1) == Some(b"autofs"),
+                kind: fields.skip_while(|field| *field != b"-").nth(1).unwrap_or_default().to_owned(),
             })
         };
         Self(table.split(|byte| *byte == b'\n').filter_map(mount).collect())
@@ -81,7 +88,7 @@ mod tests {
               3 1 0:41 / /my\\040disk rw - autofs systemd-1 rw\n\
               4 3 8:2 / /my\\040disk rw - ext4 /dev/sda2 rw\n",
         );
-        let is_trigger = |path: &str| table.holder(path.as_ref()).unwrap().is_trigger;
+        let is_trigger = |path: &str| table.holder(path.as_ref()).unwrap().is_trigger();
         assert_eq!(["/net/a", "/network", "/my disk/a"].map(is_trigger), [true, false, false]);
         assert_eq!(["/", "/net"].map(|path| table.below(path.as_ref()).count()), [3, 0]);
     }

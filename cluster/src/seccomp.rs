@@ -9,6 +9,7 @@ use std::os::fd::RawFd;
 
 const LOAD: u16 = (libc::BPF_LD | libc::BPF_W | libc::BPF_ABS) as u16;
 pub(crate) const EQUAL: u16 = (libc::BPF_JMP | libc::BPF_JEQ | libc::BPF_K) as u16;
+pub(crate) const GREATER: u16 = (libc::BPF_JMP | libc::BPF_JGT | libc::BPF_K) as u16;
 pub(crate) const ANY_BIT: u16 = (libc::BPF_JMP | libc::BPF_JSET | libc::BPF_K) as u16;
 pub(crate) const AND: u16 = (libc::BPF_ALU | libc::BPF_AND | libc::BPF_K) as u16;
 pub(crate) const RETURN: u16 = (libc::BPF_RET | libc::BPF_K) as u16;
@@ -37,6 +38,25 @@ pub(crate) const fn call(from: u8, number: libc::c_long, to: u8) -> libc::sock_f
 /// Loads the lower half of an argument of the call.
 pub(crate) const fn argument(index: u32) -> libc::sock_filter {
     op(LOAD, 16 + 8 * index)
+}
+
+/// Loads the upper half of an argument of the call.
+pub(crate) const fn upper_half(index: u32) -> libc::sock_filter {
+    op(LOAD, 20 + 8 * index)
+}
+
+/// A filter that hands these calls over to its listener. Any other call passes through the instructions of `more`, and then those of `rest`.
+pub(crate) fn hand_over(
+    calls: impl IntoIterator<Item = libc::c_long>,
+    more: &[libc::sock_filter],
+    rest: &[libc::sock_filter],
+) -> Vec<libc::sock_filter> {
+    let mut tests = vec![LOAD_CALL];
+    for call in calls {
+        tests.extend([jump(EQUAL, call as u32, 0, 1), op(RETURN, libc::SECCOMP_RET_USER_NOTIF)]);
+    }
+    tests.extend(more);
+    [&[LOAD_ARCHITECTURE, jump(EQUAL, ARCHITECTURE, 0, tests.len() as u8)], &tests[..], rest].concat()
 }
 
 /// Installs a filter for the calling process. Returns what the kernel does: a listener if the flags ask for one, else 0.

@@ -3,6 +3,7 @@
 //! Invariant: every store supplies these facts, whether it is written in Rust or described by a file. Outside this crate, no verdict
 //! depends on which of the two it is, or on what it is called. A new need becomes a field here, with a default.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
@@ -139,6 +140,10 @@ pub struct StoreFacts {
     pub images: Vec<std::path::PathBuf>,
     /// The size of the simulated disk of each node, if that is stated.
     pub disk_bytes: Option<u64>,
+    /// The size of each layer, if that is stated.
+    pub layer_bytes: Option<u64>,
+    /// The names of the invariants that are commands, and so read files in the layer of a node.
+    pub invariant_commands: BTreeSet<String>,
 
     // Hunts.
     pub search: SearchProfile,

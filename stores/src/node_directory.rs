@@ -11,6 +11,8 @@ pub const DATA: &str = "data";
 pub const HOME: &str = "home";
 pub const TEMPORARY: &str = "tmp";
 pub const CERTIFICATES: &str = "tls";
+/// The mount point of the file system in which the containers of a node keep their changes.
+pub const CONTAINERS: &str = "container";
 /// The beginning of the names of the files of assertions.
 pub const ASSERTIONS_FILES: &str = "assertions-";
 /// The files of the harness that a node may also write by their names.
@@ -35,7 +37,7 @@ pub fn of_node(run_dir: &Path, node: NodeId) -> PathBuf {
 
 /// Whether an entry of a node's directory belongs to the harness.
 pub fn is_of_harness(name: &OsStr) -> bool {
-    is_record(name) || [CERTIFICATES, "copies", "container"].iter().any(|own| name == *own)
+    is_record(name) || [CERTIFICATES, "copies", CONTAINERS].iter().any(|own| name == *own)
 }
 
 /// Whether an entry of a node's directory is a log, a trace or a file of assertions, which the judge reads.

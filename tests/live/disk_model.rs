@@ -34,6 +34,24 @@ fn syncfs_saves_the_files_of() -> Vec<Case> {
     vec![case("the_disk", "sync -f $DATA", 0), case("no_other_file_system", "sync -f /dev/shm", 2)]
 }
 
+#[cases]
+fn a_command_under_run_saves_the_files_of_its_node_with() -> Vec<Case> {
+    let case = |name: &str, sync: &'static str, code| {
+        Case::new(name, move || {
+            if !lacks_fuse("a power failure") {
+                let script =
+                    "if test -e $SHARED/started; then grep -q made $DATA/table; fi; touch $SHARED/started";
+                let keys = format!(
+                    "actions: {{ import: {{ run: \"sh -c 'echo made >{{data}}/table; {sync}'\" }} }}"
+                );
+                let steps = [PUT, "import: n1", "power-loss: n1", "start: n1", PUT];
+                started_by(script, &keys, &steps).typed("run s.yaml").exits(code);
+            }
+        })
+    };
+    vec![case("syncfs", "sync -f {data}", 0), case("no_sync_of_another_file_system", "sync -f /dev/shm", 2)]
+}
+
 #[test]
 fn a_page_whose_sync_has_failed_is_gone_once_it_is_dropped_from_the_cache() {
     if lacks_fuse("a failed sync") {

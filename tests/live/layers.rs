@@ -18,13 +18,13 @@ use crate::support::{self, Done, finish, in_namespaces, lacks_fuse};
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_raftcheck");
 /// It expects nothing, because n1 need not be the leader of two nodes.
-const PUT: &str = "put: { at: n1, key: k, value: 1 }";
+pub(crate) const PUT: &str = "put: { at: n1, key: k, value: 1 }";
 const NOBODY: u32 = 65534;
 /// Prints whether the socket `server.sock` of the project takes a connection.
 const CONNECT: &str = "/usr/bin/python3 -S -c 'import socket as s, sys; print(s.socket(s.AF_UNIX).connect_ex(sys.argv[1]) == 0)' $FOLDER/server.sock";
 
 /// A store whose nodes run a shell script at each start. Only that script writes to standard output.
-fn scripted(script: &str, keys: &str, steps: &[&str]) -> Project {
+pub(crate) fn scripted(script: &str, keys: &str, steps: &[&str]) -> Project {
     let start = &format!("sh -e start.sh {START}");
     let project = Project::new(Store { start, keys, ..CORRECT }, &scenario(&[&[PUT], steps].concat()));
     project.write("start.sh", &format!("{script}\nexec \"$@\" >/dev/null"));
@@ -38,7 +38,9 @@ fn as_ordinary_user(project: &Project, line: &str) -> Done {
         return project.typed(line);
     }
     let program = project.file("raftcheck");
-    support::install(PROGRAM.as_ref(), &program);
+    if !program.exists() {
+        support::install(PROGRAM.as_ref(), &program);
+    }
     let entries = fs::read_dir(project.place.path()).unwrap().map(|entry| entry.unwrap().path());
     for path in entries.filter(|path| *path != program).chain([project.place.path().to_owned()]) {
         lchown(path, Some(NOBODY), Some(NOBODY)).unwrap();
@@ -90,17 +92,74 @@ fn changes_stay_in_the_layer_of_their_node_as() -> Vec<Case> {
     vec![case("the_user_of_the_tests", Project::typed), case("an_ordinary_user", as_ordinary_user)]
 }
 
+/// The run sees a `/run` of the test's own, with a folder of a package, and a second file system below it.
 #[test]
-fn the_layer_survives_a_power_failure() {
-    if !lacks_fuse("a power failure") {
-        let project = scripted(
-            "echo x >>/tmp/raftcheck-starts; wc -l </tmp/raftcheck-starts",
-            "",
-            &["power-loss: n1", "start: n1"],
-        );
-        project.typed("run s.yaml").exits(0);
-        assert_eq!(project.output("n1", "stdout.log"), ["1", "2"]);
+fn a_power_failure_resets_run_and_spares_the_rest_of_the_layer() {
+    if lacks_fuse("a power failure") {
+        return;
     }
+    let script = "echo x >>/tmp/raftcheck-starts; cd /run
+        echo $(wc -l </tmp/raftcheck-starts) $(find . -mindepth 1 | sort) $(cat kv/etc/settings lock/real/starts)
+        rm -rf kv/etc lock/old; mkdir -p kv/etc new/deep; echo changed >kv/etc/settings; touch kv.pid lock/kv new/deep/file
+        printf x >>lock/real/starts; cd - >/dev/null";
+    let steps = ["kill: n1", "start: n1", "power-loss: n1", "start: n1", "power-loss: n1", "start: n1"];
+    let project =
+        scripted(script, "writable: /run/lock/real\nnot-data: [/tmp/raftcheck-starts, /run]", &steps);
+    let mounts = "mount -nt tmpfs none /run && mkdir -p /run/kv/etc/empty /run/lock && mount -nt tmpfs none /run/lock &&
+        mkdir /run/lock/real && touch /run/lock/old /run/lock/real/starts /run/kv/host.pid && echo first >/run/kv/etc/settings";
+    let Some(done) = after_mounts(&project, mounts, "run s.yaml", "grep -q xxxx /run/lock/real/starts")
+    else {
+        return;
+    };
+    done.exits(0);
+    let first = "./kv ./kv/etc ./kv/etc/empty ./kv/etc/settings ./lock ./lock/old ./lock/real ./lock/real/starts first";
+    let killed = "./kv ./kv.pid ./kv/etc ./kv/etc/settings ./lock ./lock/kv ./lock/real ./lock/real/starts ./new ./new/deep ./new/deep/file";
+    assert_eq!(
+        project.output("n1", "stdout.log"),
+        [
+            format!("1 {first}"),
+            format!("2 {killed} changed x"),
+            format!("3 {first} xx"),
+            format!("4 {first} xxx")
+        ]
+    );
+}
+
+#[test]
+fn a_missing_path_under_writable_is_named_and_not_left_behind() {
+    let project = scripted("echo started >>$FOLDER/logs/kv.log", "writable: logs/kv.log", &[]);
+    project.typed("run s.yaml").exits(64).prints("logs/kv.log, which the host lacks");
+    assert!(!project.file("logs").exists());
+}
+
+#[test]
+fn an_ordinary_user_can_write_to_each_own_folder_of_the_project() {
+    // Only root can prepare the folders of two users.
+    if !nix::unistd::geteuid().is_root() {
+        return;
+    }
+    let project = scripted(
+        "for folder in team team/logs vendor/lib/own; do echo x >$FOLDER/$folder/log; done",
+        "",
+        &[],
+    );
+    for (folder, is_own) in [("team/logs", true), ("vendor/lib", false), ("vendor/lib/own", true)] {
+        let folder = project.file(folder);
+        fs::create_dir_all(&folder).unwrap();
+        lchown(folder, is_own.then_some(NOBODY), is_own.then_some(NOBODY)).unwrap();
+    }
+    // The entries are those of the owner, the group, the group 77, the mask and the others. See acl(5).
+    let acl = "import os, struct, sys
+entries = [struct.pack('<HHI', tag, 7, 77) for tag in (1, 4, 8, 16, 32)]
+os.setxattr(sys.argv[1], 'system.posix_acl_access', struct.pack('<I', 2) + b''.join(entries))";
+    let add_acl = |path| finish(Command::new("python3").args(["-c", acl]).arg(project.file(path))).exits(0);
+    add_acl("team");
+    as_ordinary_user(&project, "run s.yaml").exits(0);
+
+    project.write("old.log", "");
+    add_acl("old.log");
+    project.edit("start.sh", "for folder", "echo x >>$FOLDER/old.log; for folder");
+    as_ordinary_user(&project, "run s.yaml").exits(64).prints("an ACL").prints("`writable`");
 }
 
 #[test]

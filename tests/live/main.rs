@@ -26,6 +26,7 @@ mod first_steps;
 mod host_limits;
 mod hosts;
 mod hunt;
+mod layer_limits;
 mod layers;
 mod lazy;
 mod leftovers;

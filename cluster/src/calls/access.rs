@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use super::files::{FileCall, Operation, absolute, memory, read, read_path};
 use super::listener::Call;
 use super::view;
-use crate::seccomp::{ARCHITECTURE, EQUAL, LOAD_ARCHITECTURE, LOAD_CALL, RETURN, argument, jump, op};
+use crate::seccomp::{EQUAL, RETURN, argument, hand_over, jump, op};
 
 #[derive(Clone, Copy)]
 enum Kind {
@@ -46,16 +46,20 @@ const DISCARDS: &[libc::c_long] = &[
     libc::SYS_unlink,
 ];
 
-/// A filter that hands all these calls, `sync` and `POSIX_FADV_DONTNEED` over, and leaves all other calls to `rest`.
+/// A filter that hands all these calls over, and leaves all other calls to `rest`.
 pub(super) fn filter_before(rest: &[libc::sock_filter]) -> Vec<libc::sock_filter> {
-    let mut tests = vec![LOAD_CALL];
-    let hand_over = op(RETURN, libc::SECCOMP_RET_USER_NOTIF);
-    for call in CALLS.iter().map(|(call, ..)| *call).chain(DISCARDS.iter().copied()).chain([libc::SYS_sync]) {
-        tests.extend([jump(EQUAL, call as u32, 0, 1), hand_over]);
-    }
-    tests.extend([jump(EQUAL, SYS_FADVISE as u32, 0, 3), argument(3)]);
-    tests.extend([jump(EQUAL, libc::POSIX_FADV_DONTNEED as u32, 0, 1), hand_over]);
-    [&[LOAD_ARCHITECTURE, jump(EQUAL, ARCHITECTURE, 0, tests.len() as u8)], &tests[..], rest].concat()
+    hand_over(CALLS.iter().map(|(call, ..)| *call).chain(DISCARDS.iter().copied()), &[], rest)
+}
+
+/// A filter that hands `sync`, `syncfs` and `POSIX_FADV_DONTNEED` over, and leaves all other calls to `rest`.
+pub(super) fn cache_filter_before(rest: &[libc::sock_filter]) -> Vec<libc::sock_filter> {
+    let eviction = [
+        jump(EQUAL, SYS_FADVISE as u32, 0, 3),
+        argument(3),
+        jump(EQUAL, libc::POSIX_FADV_DONTNEED as u32, 0, 1),
+        op(RETURN, libc::SECCOMP_RET_USER_NOTIF),
+    ];
+    hand_over([libc::SYS_sync, libc::SYS_syncfs], &eviction, rest)
 }
 
 #[derive(Debug, PartialEq, Eq)]

@@ -7,11 +7,18 @@ mod access;
 mod files;
 mod listener;
 mod loading;
+mod lookups;
+mod reservations;
 mod view;
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::sync::{Arc, OnceLock, mpsc};
+use std::os::unix::process::CommandExt;
+use std::process::Command;
+use std::sync::{Arc, mpsc};
 use std::time::Instant;
+
+use parking_lot::Mutex;
 
 use crate::seccomp::{RETURN, op};
 use crate::spawn;
@@ -22,36 +29,46 @@ pub(crate) use files::{FileCall, Operation};
 pub(crate) use listener::{Call, FilterFd, Listener, Reply, ReplyDelivery, timeout_until};
 use listener::{CallFilter, ListenerEvent};
 pub(crate) use loading::LoadCall;
+pub(crate) use lookups::Lookup;
+pub(crate) use reservations::Reservation;
 pub(crate) use view::{DataView, plain};
 
 /// The crate `libc` lacks this number for aarch64.
 pub(crate) const SYS_RENAMEAT: libc::c_long = if cfg!(target_arch = "x86_64") { 264 } else { 38 };
 
-/// A handler for the calls of one start of a node.
+/// A kind of calls that a filter can hand over.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Interest {
+    Syncs,
+    /// Every change of a file, and the syncs.
+    Changes,
+    /// The files that are executed or read.
+    Loads,
+    /// Each [`Access`] to a single file, except for the syncs.
+    Accesses,
+    /// Each [`Access`] to the page cache.
+    Cache,
+    Lookups,
+    Reservations,
+}
+
+/// A handler for the calls of one start of a node, or of one command. It also gets the calls that only another handler wants.
 pub(crate) trait CallHandler: Send {
-    /// Whether it wants to see every change of a file, and not only of syncs.
-    fn wants_all(&self) -> bool {
-        false
-    }
+    fn interests(&self) -> &'static [Interest];
 
-    /// Whether it wants to see the files that are executed or read, and nothing else.
-    fn wants_loads(&self) -> bool {
-        false
-    }
+    /// Sees a call before it goes on.
+    fn sees(&mut self, _: &Call) {}
 
-    /// Sees such a call before it goes on.
+    /// Sees a call that loads a file before it goes on.
     fn sees_load(&mut self, _: &LoadCall) {}
 
-    /// Whether the handler wants to see each [`Access`].
-    fn wants_accesses(&self) -> bool {
-        false
-    }
-
-    /// Sees such a call before it goes on.
+    /// Sees an [`Access`] before it goes on.
     fn sees_access(&mut self, _: &AccessCall) {}
 
     /// True if it answers this call, now or later.
-    fn takes(&mut self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool;
+    fn takes(&mut self, _: &Arc<Listener>, _: &Call, _: &FileCall) -> bool {
+        false
+    }
 
     /// Answers the calls that are due. Returns when the next one is.
     fn answer_due(&self) -> Option<Instant> {
@@ -70,45 +87,61 @@ pub(crate) fn listen(handlers: Vec<Box<dyn CallHandler>>) -> io::Result<Option<C
     if handlers.is_empty() {
         return Ok(None);
     }
-    let (filter, socket) = CallFilter::new(filter_for(&handlers))?;
+    let interests = BTreeSet::from_iter(handlers.iter().flat_map(|handler| handler.interests()).copied());
+    let (filter, socket) = CallFilter::new(filter_for(&interests))?;
     let (notify, has_listener) = mpsc::channel();
     spawn::thread("calls", move || match Listener::receive(socket) {
         Ok(listener) => {
             let _ = notify.send(Ok(()));
-            serve(handlers, &Arc::new(listener));
+            serve(handlers, &interests, &Arc::new(listener));
         }
         Err(error) => drop(notify.send(Err(error))),
     })?;
     Ok(Some(CallListening { filter, has_listener }))
 }
 
-/// The filter that hands over what these handlers want, and no more.
-fn filter_for(handlers: &[Box<dyn CallHandler>]) -> &'static [libc::sock_filter] {
-    static FILTERS: [[[OnceLock<Vec<libc::sock_filter>>; 2]; 2]; 3] =
-        [const { [const { [const { OnceLock::new() }; 2] }; 2] }; 3];
-    let (level, changes): (usize, &[libc::sock_filter]) = match () {
-        () if handlers.iter().any(|handler| handler.wants_all()) => (2, files::filter()),
-        () if handlers.iter().any(|handler| !handler.wants_loads()) => (1, &listener::SYNCS),
-        () => (0, &const { [op(RETURN, libc::SECCOMP_RET_ALLOW)] }),
-    };
-    let loads = handlers.iter().any(|handler| handler.wants_loads());
-    let accesses = handlers.iter().any(|handler| handler.wants_accesses());
-    FILTERS[level][usize::from(loads)][usize::from(accesses)].get_or_init(|| {
-        let filter = if loads { loading::filter_before(changes) } else { changes.to_vec() };
-        if accesses { access::filter_before(&filter) } else { filter }
-    })
+/// Hands the calls of a command to these handlers.
+pub(crate) fn intercept(command: &mut Command, handlers: Vec<Box<dyn CallHandler>>) -> io::Result<()> {
+    if let Some(CallListening { filter, .. }) = listen(handlers)? {
+        // SAFETY: entering allocates nothing and takes no lock.
+        unsafe { command.pre_exec(move || filter.fd().enter()) };
+    }
+    Ok(())
 }
 
-fn serve(mut handlers: Vec<Box<dyn CallHandler>>, listener: &Arc<Listener>) {
-    let watches_changes = handlers.iter().any(|handler| !handler.wants_loads());
-    let watches_accesses = handlers.iter().any(|handler| handler.wants_accesses());
+/// The filter that hands over these calls, and no more.
+fn filter_for(interests: &BTreeSet<Interest>) -> &'static [libc::sock_filter] {
+    static FILTERS: Mutex<BTreeMap<BTreeSet<Interest>, &[libc::sock_filter]>> = Mutex::new(BTreeMap::new());
+    let build = || {
+        let last = match () {
+            () if interests.contains(&Interest::Changes) => files::filter().to_vec(),
+            () if interests.contains(&Interest::Syncs) => listener::SYNCS.to_vec(),
+            () => vec![op(RETURN, libc::SECCOMP_RET_ALLOW)],
+        };
+        let filter = interests.iter().fold(last, |rest, interest| match interest {
+            Interest::Syncs | Interest::Changes => rest,
+            Interest::Loads => loading::filter_before(&rest),
+            Interest::Accesses => access::filter_before(&rest),
+            Interest::Cache => access::cache_filter_before(&rest),
+            Interest::Lookups => lookups::filter_before(&rest),
+            Interest::Reservations => reservations::filter_before(&rest),
+        });
+        &*filter.leak()
+    };
+    FILTERS.lock().entry(interests.clone()).or_insert_with(build)
+}
+
+fn serve(mut handlers: Vec<Box<dyn CallHandler>>, interests: &BTreeSet<Interest>, listener: &Arc<Listener>) {
+    let wants = |kinds: &[Interest]| kinds.iter().any(|kind| interests.contains(kind));
+    let watches_changes = wants(&[Interest::Syncs, Interest::Changes]);
+    let watches_accesses = wants(&[Interest::Accesses, Interest::Cache]);
+    let watches_loads = wants(&[Interest::Loads]);
     loop {
         match listener.next_event(handlers.iter().filter_map(|handler| handler.answer_due()).min()) {
             ListenerEvent::Call(call) => {
-                if let Some(handler) = handlers.iter_mut().find(|handler| handler.wants_loads())
-                    && let Some(load) = LoadCall::new(&call)
-                {
-                    handler.sees_load(&load);
+                handlers.iter_mut().for_each(|handler| handler.sees(&call));
+                if watches_loads && let Some(load) = LoadCall::new(&call) {
+                    handlers.iter_mut().for_each(|handler| handler.sees_load(&load));
                 }
                 let files = if watches_changes { FileCall::all_of(&call) } else { Vec::new() };
                 if watches_accesses && let Some(access) = AccessCall::new(&call, &files) {

@@ -200,7 +200,7 @@ async fn edit_in_background<T: Send + 'static>(
     })
 }
 
-/// A host loses its shared memory in a power failure, and when its whole disk is replaced.
+/// A host loses its `/run` and its shared memory in a power failure, and when its whole disk is replaced.
 fn reboot(node: &NodeHost) -> Result<(), ControlError> {
     let failed = |error| ControlError::Failed(format!("cannot reboot the host of {}: {error}", node.host()));
     node.machine.reboot().map_err(failed)

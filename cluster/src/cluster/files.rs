@@ -11,15 +11,17 @@ use stores::node_directory::{DataLocation, SHARED};
 
 use super::node::{KnownHosts, NodeHost};
 use super::uncovered::Uncovered;
+use super::writable::WritablePaths;
 use super::{ClusterOptions, Medium, StartError, layers};
 use crate::layer::Layer;
 use crate::machine::Site;
+use crate::quota::Quotas;
 use stores::system::NodeId;
 
 pub(super) struct Files {
     pub(super) run_dir: PathBuf,
-    /// The paths under `writable`.
-    pub(super) writable: Vec<PathBuf>,
+    pub(super) writable: WritablePaths,
+    pub(super) quotas: Quotas,
     pub(super) nodes: Arc<[NodeHost]>,
     pub(super) clients_layer: Arc<Layer>,
     pub(super) shared_folder: PathBuf,
@@ -41,8 +43,9 @@ impl Files {
         let run_dir = options.run_dir.canonicalize().and_then(|path| crate::path_alias::directory(&path));
         let run_dir = run_dir.map_err(failed("the run directory"))?;
         let facts = options.system.facts();
-        let writable = layers::writable_paths(facts).map_err(failed("a path under `writable`"))?;
-        let site = Site::prepare(hosts, &run_dir, &writable).map_err(failed("the hosts of the nodes"))?;
+        let writable = WritablePaths::open(&facts.writable).map_err(failed("a path under `writable`"))?;
+        let site =
+            Site::prepare(hosts, &run_dir, &writable.paths).map_err(failed("the hosts of the nodes"))?;
         let ids = Vec::from_iter(hosts.iter().map(|(id, _)| *id));
         let locations = Vec::from_iter(ids.iter().map(|id| options.system.data_location(*id)));
         let is_covered =
@@ -53,10 +56,11 @@ impl Files {
         if locations.iter().any(|location| *location != DataLocation::DataDirectory) {
             fs::create_dir_all(&shared_folder).map_err(failed("the shared folder"))?;
         }
-        let layers =
-            layers::build(&ids, &run_dir, &writable, facts).map_err(failed("the layers of the nodes"))?;
+        let quotas = Quotas::watch().map_err(failed("watching the layers"))?;
+        let layers = layers::build(&ids, &run_dir, &writable.paths, facts, &quotas)
+            .map_err(failed("the layers of the nodes"))?;
         site.install_names(&layers).map_err(failed("the host names of the nodes"))?;
-        let known_hosts = KnownHosts { members, hosts, site: &site };
+        let known_hosts = KnownHosts { members, hosts, site: &site, quotas: &quotas };
         let prepare = |(&(id, address), layer): (&(NodeId, IpAddr), &Arc<Layer>)| {
             let node = NodeHost::prepare(id, address, Arc::clone(layer), &known_hosts, &run_dir, options);
             node.map_err(failed(&format!("the directory of {id}")))
@@ -65,6 +69,7 @@ impl Files {
         Ok(Self {
             run_dir,
             writable,
+            quotas,
             nodes,
             clients_layer: Arc::clone(&layers[hosts.len()]),
             shared_folder,

@@ -3,30 +3,15 @@
 use std::io;
 use std::time::Instant;
 
-use stores::node_directory::DATA;
-
+use super::Cluster;
 use super::files::Files;
-use super::node::NodeHost;
-use super::{Cluster, ClusterOptions, Medium};
 use crate::host_disks::{HostDisks, LowDisk};
 
-/// Watches each file system of the host that a node writes to. A simulated disk is none of them.
-pub(super) fn watch(files: &Files, options: &ClusterOptions) -> io::Result<HostDisks> {
-    let mut places = vec![
-        ("the run directory (--out)".to_owned(), files.run_dir.clone()),
-        ("the layers in memory".to_owned(), files.clients_layer.storage()),
-    ];
-    places.extend(
-        files
-            .writable
-            .iter()
-            .map(|path| ("a path under `writable`".to_owned(), path.clone()))
-            .filter(|(_, path)| path.is_dir()),
-    );
-    if options.medium == Medium::Memory {
-        let data = |node: &NodeHost| ("`data: memory`".to_owned(), node.home.directory.join(DATA));
-        places.extend(files.nodes.iter().map(data));
-    }
+/// Watches each file system of the host that a node writes to. A simulated disk is none of them, nor is one that has a quota.
+pub(super) fn watch(files: &Files) -> io::Result<HostDisks> {
+    let mut places = vec![("the run directory (--out)".to_owned(), files.run_dir.clone())];
+    let folders = files.writable.paths.iter().filter(|path| path.is_dir());
+    places.extend(folders.map(|path| ("a path under `writable`".to_owned(), path.clone())));
     HostDisks::watch(places)
 }
 

@@ -6,34 +6,21 @@ use std::sync::Arc;
 use std::time::Duration;
 use std::{fs, io};
 
+use serde::{Deserialize, Serialize};
 use stores::application::LOAD_FOLDER_PREFIX;
 use stores::facts::StoreFacts;
 use stores::node_directory::{self, SHARED};
 
 use super::Cluster;
-use crate::layer::{Change, Layer, LayerOptions, ReadOnlyFolder};
+use crate::layer::{Change, Layer, LayerOptions, ReadOnlyFolder, USUAL_SIZE};
 use crate::loads::LoadWatch;
 use crate::path_alias;
+use crate::quota::{Culprit, Quotas};
 use crate::written::Purpose;
 use stores::system::{NodeCommand, NodeId};
 
 /// The name of the layer of the client programs.
 const CLIENTS: &str = "clients";
-
-/// The paths under `writable`, without links. One that does not exist is created as a folder.
-pub(super) fn writable_paths(facts: &StoreFacts) -> io::Result<Vec<PathBuf>> {
-    let resolved = |path: &PathBuf| {
-        let made = if path.exists() { Ok(()) } else { fs::create_dir_all(path) };
-        let found = made.and_then(|()| path.canonicalize()).and_then(|found| match found.parent() {
-            Some(_) => Ok(found),
-            None => Err(io::Error::other("it is the whole host. Name the folders that the nodes change")),
-        });
-        found.map_err(|error| {
-            io::Error::new(error.kind(), format!("{}: {error}", path_alias::of_user(path).display()))
-        })
-    };
-    facts.writable.iter().map(resolved).collect()
-}
 
 /// Makes the directories and the layers of these hosts. The layer of the client programs comes last.
 pub(super) fn build(
@@ -41,6 +28,7 @@ pub(super) fn build(
     run_dir: &Path,
     writable: &[PathBuf],
     facts: &StoreFacts,
+    quotas: &Quotas,
 ) -> io::Result<Vec<Arc<Layer>>> {
     let mut own = Vec::new();
     for host in hosts {
@@ -54,7 +42,34 @@ pub(super) fn build(
     let shared = Some(run_dir.join(SHARED)).filter(|folder| folder.is_dir());
     let writable = Vec::from_iter(writable.iter().cloned().chain(shared));
     let images = Vec::from_iter(facts.images.iter().filter_map(|image| image.canonicalize().ok()));
-    Layer::build_all(&LayerOptions { run_dir, writable: &writable, images: &images }, &own)
+    let bytes = facts.layer_bytes.unwrap_or(USUAL_SIZE);
+    Layer::build_all(&LayerOptions { run_dir, writable: &writable, images: &images, bytes, quotas }, &own)
+}
+
+/// A layer that has held more than its size.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FilledLayer {
+    /// `None` for the layer of the client programs.
+    pub node: Option<NodeId>,
+    /// The size of the layer.
+    pub bytes: u64,
+    pub culprit: Option<Culprit>,
+}
+
+impl std::fmt::Display for FilledLayer {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let (writer, place) = match self.node {
+            Some(node) => (format!("{node} has filled its"), "{data}"),
+            None => ("the client programs have filled their".to_owned(), "{shared}"),
+        };
+        let culprit = self.culprit.as_ref().map_or("with a file that is gone".to_owned(), Culprit::to_string);
+        write!(
+            f,
+            "{writer} layer of {} in memory, {culprit}. Raise `layer-size` in the store file, move the file to `{place}`, or list \
+             its folder under `writable`",
+            units::bytes_text(self.bytes)
+        )
+    }
 }
 
 /// A path of the host that some layers have changed.
@@ -82,6 +97,27 @@ impl Cluster {
         limit: Duration,
     ) -> io::Result<()> {
         list.load_client(&self.clients_layer, client, limit).await
+    }
+
+    /// The first layer that was too small. Such a run proves nothing about the store.
+    pub fn filled_layer(&self) -> Option<FilledLayer> {
+        let of_nodes = self.nodes.iter().map(|node| (Some(node.host()), node.machine.layer()));
+        of_nodes.chain([(None, &self.clients_layer)]).find_map(|(node, layer)| {
+            let quota = layer.quota();
+            Some(FilledLayer { node, bytes: quota.bytes(), culprit: quota.excess()?.culprit })
+        })
+    }
+
+    /// A sentence about the paths under `writable` that the host lacks and no node has used, if there are any.
+    pub fn unused_writable_paths(&self) -> Option<String> {
+        let paths = Vec::from_iter(self.writable.unused().iter().map(|path| path.display().to_string()));
+        (!paths.is_empty()).then(|| {
+            format!(
+                "`writable` names {}, which the host lacks, so the nodes have seen an empty folder there. A file or a socket has to \
+                 exist before the run",
+                paths.join(" and ").replace(char::is_control, "?")
+            )
+        })
     }
 
     /// The folders of the host that the nodes cannot write to, because they have no overlay.

@@ -4,6 +4,7 @@
 //! to stop it, if any. Dropping a cluster removes all of it. Deliberately knows nothing of what its nodes do: every detail
 //! of a store is behind [`System`].
 
+mod commands;
 mod control;
 mod copies;
 mod crash_points;
@@ -29,6 +30,8 @@ mod stalls;
 mod starting;
 mod stopping;
 mod uncovered;
+mod unshared;
+mod writable;
 
 use std::net::{IpAddr, SocketAddr};
 use std::path::{Path, PathBuf};
@@ -41,6 +44,7 @@ use nix::mount::{MntFlags, umount2};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use stores::error::ControlError;
+use stores::node_directory::DataLocation;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -52,7 +56,6 @@ use crate::host_disks::HostDisks;
 use crate::hosts::Hosts;
 use crate::layer::Layer;
 use crate::limits::Limits;
-use crate::machine::Machines;
 use crate::network::{Network, NetworkKind};
 use crate::open_files;
 use crate::points::CrashPointRegistry;
@@ -61,18 +64,20 @@ pub use crate::process_state::Answered;
 use crate::process_state::NodeSignal;
 use crate::procfs;
 use crate::programs::Programs;
+use crate::quota::Quotas;
 use crate::spawn;
 use crate::stalls::Stalling;
 use crate::start::StartAs;
 use crate::switch::SwitchErrors;
 use crate::timed_log::LineKind;
 use crate::usage::ResourceUsage;
+use commands::CommandHosts;
 pub use copies::link_folder;
 pub use deaths::ProcessDeath;
 use files::{Files, failed};
 pub use functions::{WatchedCoverage, WatchedFunction};
 pub use interruptions::InterruptibleNode;
-pub use layers::LayerChange;
+pub use layers::{FilledLayer, LayerChange};
 pub use lines::{Life, PrintedLine};
 use log_keeper::LogKeeper;
 use node::NodeHost;
@@ -83,6 +88,8 @@ pub use ready::StartWatcher;
 use stores::client::Client;
 use stores::system::{Direct, NodeId, NodeSpec, System, View};
 use uncovered::Uncovered;
+pub use unshared::UnsharedFile;
+use writable::WritablePaths;
 
 /// The medium under the data directories.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -257,11 +264,15 @@ pub struct Cluster {
     points: Option<Arc<CrashPointRegistry>>,
     /// Whether the changes of files are among those points.
     watches_files: bool,
+    /// Whether the nodes have a store file, and the host lets the harness see their system calls.
+    intercepts_calls: bool,
     watches_writes: AtomicBool,
     /// Whether the first start of the cluster is over.
     is_launched: AtomicBool,
     paused_so_far: parking_lot::Mutex<std::collections::BTreeSet<NodeId>>,
     host_disks: HostDisks,
+    quotas: Quotas,
+    writable: WritablePaths,
     shared_folder: PathBuf,
     clients_layer: Arc<Layer>,
     uncovered: Option<Uncovered>,
@@ -397,16 +408,16 @@ impl Cluster {
         let all = hosts.members();
         let members = all[..usize::from(options.nodes).min(all.len())].to_vec();
         let files = Files::prepare(options, &members, &all)?;
-        let host_disks = host_room::watch(&files, options).map_err(failed("watching the disks"))?;
-        let Files { nodes, clients_layer, shared_folder, uncovered, .. } = files;
-        let machines = all
-            .iter()
-            .zip(nodes.iter())
-            .map(|((_, address), node)| (*address, Arc::downgrade(&node.machine)));
-        options.system.use_hosts(Arc::new(Machines {
-            all: machines.collect(),
+        let host_disks = host_room::watch(&files).map_err(failed("watching the disks"))?;
+        let Files { nodes, clients_layer, shared_folder, uncovered, quotas, writable, .. } = files;
+        let intercepts_calls = nodes.iter().any(|node| node.location != DataLocation::DataDirectory)
+            && !crate::tracer::is_switched_off()
+            && crate::disk::watched::trial().is_ok();
+        options.system.use_hosts(Arc::new(CommandHosts {
+            nodes: Arc::downgrade(&nodes),
             clients: Arc::downgrade(&clients_layer),
             shared_folder: shared_folder.clone(),
+            quotas: intercepts_calls.then(|| quotas.clone()),
         }));
         let children = signal(SignalKind::child()).map_err(failed("watching for ended processes"))?;
         let logs = LogKeeper::new(&nodes);
@@ -435,10 +446,13 @@ impl Cluster {
             exits,
             points: Default::default(),
             watches_files: false,
+            intercepts_calls,
             watches_writes: AtomicBool::new(false),
             is_launched: AtomicBool::new(false),
             paused_so_far: Default::default(),
             host_disks,
+            quotas,
+            writable,
             shared_folder,
             clients_layer,
             uncovered,
@@ -662,7 +676,7 @@ impl Drop for Cluster {
                 disk.unplug();
             }
         }
-        for node in self.nodes.iter().filter(|node| node.mounted) {
+        for node in self.nodes.iter().filter(|node| node.data_in_memory.is_some()) {
             // The last process of the node may not be gone yet; a lazy unmount waits for it by itself.
             let _ = umount2(node.data_dir(), MntFlags::MNT_DETACH);
         }

@@ -12,7 +12,6 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize};
 use std::time::Instant;
 
-use nix::mount::{MsFlags, mount};
 use parking_lot::{Mutex, MutexGuard};
 use stores::assertion_files::AssertionGuard;
 use stores::node_directory::{self, DataLocation};
@@ -28,6 +27,7 @@ use crate::output::NodeOutput;
 use crate::process::{NodeProcess, ProcessHome};
 use crate::process_state::ProcessState;
 use crate::programs::OWN;
+use crate::quota::{Layout, Quota, Quotas, Tmpfs};
 use crate::stalls::NodeStalls;
 use crate::start::{StartAs, Twin, TwinData};
 use crate::written::{DataPaths, WrittenFiles};
@@ -50,7 +50,8 @@ pub(super) struct NodeHost {
     pub(super) data_paths: DataPaths,
     /// Where the copies of the node's data lie.
     pub(super) copies: std::path::PathBuf,
-    pub(super) mounted: bool,
+    /// The file system of its data directory and the limit on it, with `data: memory`.
+    pub(super) data_in_memory: Option<(Arc<Tmpfs>, Arc<Quota>)>,
     /// The storage of its data, if that storage can fail.
     pub(super) disk: Option<FaultyStorage>,
     /// The errors of the disk that may explain the exit of a process.
@@ -117,6 +118,7 @@ pub(super) struct KnownHosts<'a> {
     pub(super) members: &'a [(NodeId, IpAddr)],
     pub(super) hosts: &'a [(NodeId, IpAddr)],
     pub(super) site: &'a Arc<Site>,
+    pub(super) quotas: &'a Quotas,
 }
 
 impl NodeHost {
@@ -133,11 +135,10 @@ impl NodeHost {
         let records = node_directory::uncovered(&directory);
         let location = options.system.data_location(id);
         fs::create_dir_all(&data_dir)?;
-        let mounted = options.medium == Medium::Memory;
-        if mounted {
-            let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV;
-            mount(Some("tmpfs"), &data_dir, Some("tmpfs"), flags, Some("mode=0700"))?;
-        }
+        let quota = (options.medium == Medium::Memory).then(|| all.quotas.add(disk_bytes(options)));
+        let mount =
+            |quota: Arc<Quota>| io::Result::Ok((quota.mount(&data_dir, 0o700, Layout::Plain)?, quota));
+        let data_in_memory = quota.map(mount).transpose()?;
         let facts = options.system.facts();
         let data_paths = DataPaths::new(&directory, &facts.not_data, facts.storage_of(id));
         let disk = faulty_storage(id, &directory, &data_paths, options)?;
@@ -176,7 +177,7 @@ impl NodeHost {
             written: WrittenFiles::default(),
             data_paths,
             copies,
-            mounted,
+            data_in_memory,
             disk,
             disk_errors_at_start: AtomicU64::new(0),
             disk_blame: Mutex::default(),
@@ -367,6 +368,10 @@ impl NodeHost {
     }
 }
 
+fn disk_bytes(options: &ClusterOptions) -> u64 {
+    options.system.facts().disk_bytes.unwrap_or(crate::disk::USUAL_SIZE)
+}
+
 /// The storage of the node with this directory, if that storage can fail.
 fn faulty_storage(
     id: NodeId,
@@ -374,7 +379,7 @@ fn faulty_storage(
     paths: &DataPaths,
     options: &ClusterOptions,
 ) -> io::Result<Option<FaultyStorage>> {
-    let bytes = options.system.facts().disk_bytes.unwrap_or(crate::disk::USUAL_SIZE);
+    let bytes = disk_bytes(options);
     let format = |metadata| DiskFormat { metadata, bytes, paths: paths.clone() };
     let data = directory.join(node_directory::DATA);
     let seed = node_seed(options.seed ^ DISK_SEED, id);

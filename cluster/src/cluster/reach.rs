@@ -13,8 +13,8 @@ use stores::node_directory::{DataLocation, HOME, SHARED};
 use super::Cluster;
 use super::node::NodeHost;
 use crate::disk::Disk;
+use crate::path_alias;
 use crate::written::Reach;
-use crate::{path_alias, tracer};
 use stores::system::NodeId;
 
 const PATHS_MAX: usize = 3;
@@ -87,10 +87,8 @@ impl NodeHost {
 impl Cluster {
     /// Follows the files that the nodes open, if the host allows that. Call this before the nodes start.
     pub fn watch_writes(&self) {
-        let is_needed = self.nodes.iter().any(|node| node.location != DataLocation::DataDirectory);
-        let watches = is_needed && !tracer::is_switched_off() && crate::disk::watched::trial().is_ok();
-        self.watches_writes.store(watches, Ordering::Relaxed);
-        if watches {
+        self.watches_writes.store(self.intercepts_calls, Ordering::Relaxed);
+        if self.intercepts_calls {
             self.nodes.iter().for_each(|node| node.written.follow(Arc::clone(node.machine.layer())));
         }
     }
@@ -122,7 +120,11 @@ impl Cluster {
 
     /// The first disk that was too small for its node. Such a run proves nothing about the store.
     pub fn filled_disk(&self) -> Option<FilledDisk> {
-        self.first_disk(Disk::exceeded_size)
+        let in_memory = |node: &NodeHost| {
+            let (_, quota) = node.data_in_memory.as_ref()?;
+            quota.excess().map(|_| FilledDisk { node: node.host(), bytes: quota.bytes() })
+        };
+        self.first_disk(Disk::exceeded_size).or_else(|| self.nodes.iter().find_map(in_memory))
     }
 
     /// The first disk that its node has found nearly full. The node may refuse to serve for that reason.

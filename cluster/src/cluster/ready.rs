@@ -203,12 +203,17 @@ impl Cluster {
         const FOREGROUND: &str = "the server must stay in the foreground, because a node is down when its first process exits. \
                                   Switch its daemon mode off, and do not end `start` with `&`";
         let said = self.last_output(node);
-        const READ_ONLY: &str = "a node cannot write to a folder that has no layer, or to a file of another user or group. Use \
-                                 `{data}`, or list the path under `writable`. `raftcheck doctor` names the folders without a layer";
-        let is_refused = ["read-only file system", "value too large for defined data type"]
-            .iter()
-            .any(|error| said.to_lowercase().contains(error));
-        let general = if is_refused { Some(READ_ONLY) } else { status.success().then_some(FOREGROUND) };
+        const READ_ONLY: &str = "a node cannot write to a folder that has no layer, or to a path that passes through a folder or file of \
+                                 another user or group. Use `{data}`, or list the path under `writable`. `raftcheck doctor` names the \
+                                 folders without a layer";
+        const WITH_ACL: &str = "unless you are root, a write fails with that error if an ACL of the file or of a folder above it names \
+                                another user or group. In that case, use `{data}`, or list the path under `writable`";
+        let says = |error: &str| said.to_lowercase().contains(error);
+        let general = match () {
+            () if says("read-only file system") || says("value too large for") => Some(READ_ONLY),
+            () if says("invalid argument") && !crate::layer::maps_all_users() => Some(WITH_ACL),
+            () => status.success().then_some(FOREGROUND),
+        };
         match self.system.cure_for_exit(&said).or_else(|| general.map(str::to_owned)) {
             Some(hint) => format!("{said}  to fix it: {hint}\n"),
             None => said,

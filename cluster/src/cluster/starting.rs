@@ -9,6 +9,7 @@ use std::time::{Duration, Instant};
 use stores::assertion_files::AssertionGuard;
 use stores::described::{ASSERTIONS_FILES, ASSERTIONS_VARIABLE};
 use stores::error::ControlError;
+use stores::node_directory::{CONTAINERS, DataLocation};
 
 use crate::calls::DataView;
 use crate::disk::{Disk, FaultyStorage};
@@ -61,6 +62,7 @@ impl Cluster {
             cache_calls: cache_calls.as_ref(),
             points: points.as_ref(),
             writes: writes.as_ref(),
+            quotas: self.intercepts_calls.then_some(&self.quotas),
             exits: (!self.system.is_one_process()).then_some(&ends),
             stalls: Some(&node.stalls),
             machine: Some(&node.machine),
@@ -267,6 +269,9 @@ fn prepare_machine(node: &NodeHost, spec: &NodeSpec, is_restart: bool) -> std::i
     node.machine.set_name(spec.id);
     if spec.data_dir != node.data_dir() {
         node.machine.show_all_nodes()?;
+    }
+    if node.location == DataLocation::Container {
+        node.machine.renew_containers(&node.home.directory.join(CONTAINERS))?;
     }
     if is_restart { node.machine.layer().refresh() } else { Ok(()) }
 }

@@ -5,13 +5,12 @@
 use std::fs;
 use std::os::unix::fs::MetadataExt;
 use std::path::PathBuf;
-use std::sync::Arc;
 
 use super::content::{PAGE, pages_of};
 use super::server::{Shared, lock};
-use crate::calls::{Access, AccessCall, Call, CallHandler, FileCall, Listener};
+use crate::calls::{Access, AccessCall, CallHandler, Interest};
 
-/// Passes `sync`, `syncfs` and `POSIX_FADV_DONTNEED` of a node on to its disk.
+/// Passes `sync`, `syncfs` and `POSIX_FADV_DONTNEED` of a node and its commands on to its disk.
 #[derive(Clone)]
 pub struct CacheCalls {
     pub(super) core: Shared,
@@ -53,8 +52,8 @@ impl CacheCalls {
 }
 
 impl CallHandler for CacheCalls {
-    fn wants_accesses(&self) -> bool {
-        true
+    fn interests(&self) -> &'static [Interest] {
+        &[Interest::Cache]
     }
 
     fn sees_access(&mut self, call: &AccessCall) {
@@ -66,9 +65,5 @@ impl CallHandler for CacheCalls {
             }
             _ => {}
         }
-    }
-
-    fn takes(&mut self, _: &Arc<Listener>, _: &Call, _: &FileCall) -> bool {
-        false
     }
 }

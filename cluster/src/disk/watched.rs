@@ -19,7 +19,9 @@ use rand_chacha::ChaCha12Rng;
 use stores::node_directory::DataLocation;
 
 use super::fault::{DiskFault, DiskState, DiskStats, Errors, Wait};
-use crate::calls::{self, Call, CallHandler, DataView, FileCall, Listener, Operation, Reply, ReplyDelivery};
+use crate::calls::{
+    self, Call, CallHandler, DataView, FileCall, Interest, Listener, Operation, Reply, ReplyDelivery,
+};
 
 /// A plain data directory whose syncs are intercepted, so that they can be delayed or made to fail.
 #[derive(Debug)]
@@ -85,6 +87,10 @@ impl WatchedDirectory {
 }
 
 impl CallHandler for Arc<WatchedDirectory> {
+    fn interests(&self) -> &'static [Interest] {
+        &[Interest::Syncs]
+    }
+
     fn takes(&mut self, listener: &Arc<Listener>, call: &Call, file: &FileCall) -> bool {
         let is_ours = file.operation == Operation::Sync && self.locked().directory.find(file).is_some();
         if is_ours {

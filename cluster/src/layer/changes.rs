@@ -48,9 +48,9 @@ impl Layer {
     /// The files that were created, changed or removed, and the new directories that are empty. Pid files and the caches of runtimes
     /// are left out.
     pub(crate) fn changes(&self) -> Vec<Change> {
-        let scratch = path_of(&self.scratch);
+        let storage = self.storage.path();
         let mut changes = Vec::from_iter(
-            self.overlays.iter().flat_map(|overlay| leaves(&scratch.join(&overlay.upper), &overlay.path)),
+            self.overlays.iter().flat_map(|overlay| leaves(&storage.join(&overlay.upper), &overlay.path)),
         );
         changes.retain(|change| !is_byproduct(&change.path) && (!change.found.is_dir() || change.is_new()));
         changes.sort_by(|one, other| one.path.cmp(&other.path));

@@ -7,8 +7,10 @@
 mod changes;
 mod locks;
 mod mounting;
+mod runtime_folders;
 mod skeleton;
 
+use std::collections::BTreeSet;
 use std::ffi::CString;
 use std::fs::{self, File, OpenOptions};
 use std::io;
@@ -27,13 +29,17 @@ use nix::unistd::{chdir, chroot, fchdir};
 use parking_lot::Mutex;
 
 use crate::hosts::{on_thread, own_namespace};
+use crate::quota::{Quota, Quotas, Tmpfs};
 pub(crate) use changes::{Change, is_byproduct};
 pub use locks::locked_in_several;
 use mounting::Tree;
 use skeleton::Skeleton;
+pub(crate) use skeleton::maps_all_users;
 
 const NONE: Option<&str> = None;
-/// The folder of a run on which the upper directories are mounted while the layers are made.
+/// How much a layer may hold, unless the store file says otherwise.
+pub(crate) const USUAL_SIZE: u64 = 256 << 20;
+/// The folder of a run on which the skeleton and the upper directories are mounted while the layers are made.
 const SCRATCH: &str = ".layers";
 
 /// The devices of the mounts through which the layers of this sandbox show the host.
@@ -58,12 +64,15 @@ pub(crate) struct LayerOptions<'a> {
     pub(crate) writable: &'a [PathBuf],
     /// The unpacked images. A container puts its own overlay on one, and the kernel stacks at most two.
     pub(crate) images: &'a [PathBuf],
+    /// How much each layer may hold.
+    pub(crate) bytes: u64,
+    pub(crate) quotas: &'a Quotas,
 }
 
 #[derive(Debug)]
 struct Overlay {
     path: PathBuf,
-    /// The upper directory, relative to the scratch file system.
+    /// The upper directory, relative to the storage of its layer.
     upper: PathBuf,
     device: u64,
 }
@@ -71,7 +80,10 @@ struct Overlay {
 #[derive(Debug)]
 pub(crate) struct Layer {
     view: View,
-    scratch: Arc<File>,
+    quota: Arc<Quota>,
+    /// The file system of the upper directories.
+    storage: Arc<Tmpfs>,
+    skeleton: Arc<File>,
     overlays: Vec<Overlay>,
     read_only: Vec<ReadOnlyFolder>,
     devices: Vec<u64>,
@@ -89,7 +101,7 @@ impl Layer {
             mount(NONE, "/", NONE, MsFlags::MS_REC | MsFlags::MS_SLAVE, NONE)?;
             mount(Some("tmpfs"), &scratch, Some("tmpfs"), MsFlags::empty(), Some("mode=0700"))?;
             let skeleton = build_skeleton(options, own, &scratch)?;
-            let handle = Arc::new(open_directory(&scratch)?);
+            let handle = Arc::new(open_directory(&skeleton.root)?);
             let build = |(number, own): (usize, &Vec<PathBuf>)| {
                 let directory = scratch.join(number.to_string());
                 on_thread(|| Self::build(&skeleton, &directory, options, own, &handle)).map(Arc::new)
@@ -105,10 +117,13 @@ impl Layer {
         directory: &Path,
         options: &LayerOptions<'_>,
         own: &[PathBuf],
-        scratch: &Arc<File>,
+        skeleton_root: &Arc<File>,
     ) -> io::Result<Self> {
         let working_directory = std::env::current_dir().ok();
         unshare(CloneFlags::CLONE_NEWNS)?;
+        let quota = options.quotas.add(options.bytes);
+        fs::create_dir(directory)?;
+        let storage = quota.mount(directory, 0o700, Tree::layout(skeleton))?;
         let tree = Tree::mount(skeleton, directory)?;
         options.images.iter().try_for_each(|image| tree.show_read_only(image))?;
         let real = Vec::from_iter(options.writable.iter().chain(own));
@@ -125,7 +140,8 @@ impl Layer {
         let devices = overlays.iter().map(|overlay| overlay.device).chain([view.root.metadata()?.dev()]);
         let devices = Vec::from_iter(devices);
         DEVICES.lock().extend(&devices);
-        Ok(Self { view, scratch: Arc::clone(scratch), overlays, read_only, devices, all_nodes })
+        let skeleton = Arc::clone(skeleton_root);
+        Ok(Self { view, quota, storage, skeleton, overlays, read_only, devices, all_nodes })
     }
 
     pub(crate) fn read_only_folders(&self) -> &[ReadOnlyFolder] {
@@ -136,9 +152,9 @@ impl Layer {
         &self.view.root
     }
 
-    /// A path on the file system that holds the changes of all layers of the cluster.
-    pub(crate) fn storage(&self) -> PathBuf {
-        path_of(&self.scratch)
+    /// The limit on the layer, and on all other files that its host keeps in memory.
+    pub(crate) fn quota(&self) -> &Quota {
+        &self.quota
     }
 
     /// Does some work on a thread that sees this layer.
@@ -154,10 +170,14 @@ impl Layer {
     /// The path by which the harness reaches what the node finds at `path`, which may be an earlier result. Links are followed in the layer.
     pub(crate) fn locate(&self, path: &Path) -> Option<PathBuf> {
         let root = path_of(self.root());
+        Some(below(&root, &self.resolve(path.strip_prefix(&root).unwrap_or(path))?))
+    }
+
+    /// The path without links of a file that exists in this layer.
+    pub(crate) fn resolve(&self, path: &Path) -> Option<PathBuf> {
         let how =
             OpenHow::new().flags(OFlag::O_PATH | OFlag::O_CLOEXEC).resolve(ResolveFlag::RESOLVE_IN_ROOT);
-        let found = openat2(self.root(), path.strip_prefix(&root).unwrap_or(path), how).ok()?;
-        Some(below(&root, &path_of(&found).read_link().ok()?))
+        path_of(&openat2(self.root(), path, how).ok()?).read_link().ok()
     }
 
     /// Lets a twin really write to the directory of its original. Returns whether that is new.
@@ -195,7 +215,11 @@ fn build_skeleton(options: &LayerOptions<'_>, own: &[Vec<PathBuf>], scratch: &Pa
     needed.extend([options.run_dir.to_owned(), std::env::temp_dir()]);
     needed.extend(std::env::home_dir().into_iter().chain(std::env::current_exe()).chain(projects.clone()));
     let skeleton = Skeleton::build(scratch.join("skeleton"), options.run_dir, resolved(needed))?;
-    projects.iter().try_for_each(|project| skeleton.supply_foreign_directories(project))?;
+    if !maps_all_users() {
+        BTreeSet::from_iter(&projects)
+            .into_iter()
+            .try_for_each(|project| skeleton.supply_project(project))?;
+    }
     let mut mounted = own.iter().flatten().chain(options.writable).chain(options.images);
     mounted.try_for_each(|path| skeleton.add_mount_point(path))?;
     Ok(skeleton)

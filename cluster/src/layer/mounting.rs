@@ -15,6 +15,7 @@ use nix::unistd::{chdir, chroot};
 
 use super::skeleton::{Skeleton, copy_attributes};
 use super::{Overlay, ReadOnlyFolder, below, open_directory, path_of};
+use crate::quota::Layout;
 
 const NONE: Option<&str> = None;
 /// The flags of a mount of the host, which a user namespace may not clear.
@@ -26,31 +27,34 @@ const LOCKED_FLAGS: [(FsFlags, MsFlags); 3] = [
 
 pub(super) struct Tree<'a> {
     skeleton: &'a Skeleton,
-    /// The directory of this layer, with its root and its upper directories.
-    directory: PathBuf,
     root: PathBuf,
     pub(super) overlays: Vec<Overlay>,
     pub(super) read_only: Vec<ReadOnlyFolder>,
 }
 
 impl<'a> Tree<'a> {
-    /// Mounts the whole host, with its overlays, below the new directory `directory`.
+    /// Where the upper directories will lie in the directory of a layer.
+    pub(super) fn layout(skeleton: &Skeleton) -> Layout {
+        let paths = [PathBuf::from("/")].into_iter().chain(skeleton.overlaid.iter().cloned());
+        Layout::Overlays(paths.enumerate().map(|(number, path)| (upper_of(number), path)).collect())
+    }
+
+    /// Mounts the whole host, with its overlays, below the empty directory `directory`.
     pub(super) fn mount(skeleton: &'a Skeleton, directory: &Path) -> io::Result<Self> {
         let root = directory.join("root");
         fs::create_dir_all(&root)?;
         // The options of an overlay could not hold a path with a comma or a colon.
         chdir(directory)?;
         let read_only = skeleton.read_only.clone();
-        let mut tree =
-            Self { skeleton, directory: directory.to_owned(), root, overlays: Vec::new(), read_only };
-        if let Err(error) = tree.overlay("/".as_ref(), None) {
+        let mut tree = Self { skeleton, root, overlays: Vec::new(), read_only };
+        if let Err(error) = tree.overlay(0, "/".as_ref(), None) {
             bind(&skeleton.root, &tree.root)?;
             make_read_only(&tree.root)?;
             tree.read_only.push(refused("/".as_ref(), &error));
         }
-        for path in &skeleton.overlaid {
+        for (number, path) in (1..).zip(&skeleton.overlaid) {
             let Ok(host) = open_directory(path) else { continue };
-            if let Err(error) = tree.overlay(path, Some(&host)) {
+            if let Err(error) = tree.overlay(number, path, Some(&host)) {
                 tree.read_only.push(refused(path, &error));
             }
         }
@@ -78,7 +82,7 @@ impl<'a> Tree<'a> {
         // A mount that arrived later would be writable.
         mount(NONE, &place, NONE, MsFlags::MS_REC | MsFlags::MS_PRIVATE, NONE)?;
         make_read_only(&place).map_err(|error| failed(path, error))?;
-        for inner in self.skeleton.mounts.below(path).filter(|mount| !mount.is_trigger) {
+        for inner in self.skeleton.mounts.below(path).filter(|mount| !mount.is_trigger()) {
             match make_read_only(&below(&self.root, &inner.point)) {
                 // Another mount covers this one, or the node cannot reach it either.
                 Ok(())
@@ -96,20 +100,19 @@ impl<'a> Tree<'a> {
         Ok(chroot(".")?)
     }
 
-    fn overlay(&mut self, path: &Path, host: Option<&File>) -> io::Result<()> {
-        let number = self.overlays.len() + self.read_only.len();
-        let [upper, work] = ["upper", "work"].map(|name| format!("{name}-{number}"));
+    fn overlay(&mut self, number: usize, path: &Path, host: Option<&File>) -> io::Result<()> {
+        let (upper, work) = (upper_of(number), PathBuf::from(format!("work-{number}")));
         [&upper, &work].into_iter().try_for_each(fs::create_dir)?;
         let middle = open_directory(self.skeleton.place(path))?;
-        copy_attributes(&middle.metadata()?, upper.as_ref())?;
+        copy_attributes(&middle.metadata()?, &upper)?;
         let lower =
             Vec::from_iter([&middle].into_iter().chain(host).map(|file| path_of(file).display().to_string()));
         // Without `xino`, a file keeps the inode number that it has on the host.
-        let options =
-            format!("lowerdir={},upperdir={upper},workdir={work},userxattr,xino=off", lower.join(":"));
+        let directories =
+            format!("lowerdir={},upperdir={},workdir={}", lower.join(":"), upper.display(), work.display());
+        let options = directories + ",userxattr,xino=off";
         let place = below(&self.root, path);
         mount(Some("overlay"), &place, Some("overlay"), MsFlags::empty(), Some(options.as_str()))?;
-        let upper = Path::new(self.directory.file_name().unwrap_or_default()).join(upper);
         self.overlays.push(Overlay { path: path.to_owned(), upper, device: place.metadata()?.dev() });
         Ok(())
     }
@@ -142,6 +145,10 @@ impl<'a> Tree<'a> {
             mount(Some("devpts"), &self.root.join("dev/pts"), Some("devpts"), MsFlags::MS_NOSUID, options);
         Ok(())
     }
+}
+
+fn upper_of(number: usize) -> PathBuf {
+    format!("upper-{number}").into()
 }
 
 pub(super) fn bind(source: &Path, place: &Path) -> nix::Result<()> {

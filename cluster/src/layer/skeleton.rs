@@ -2,23 +2,24 @@
 //!
 //! In a user namespace, a directory with a mount point below it cannot be the lower layer of an overlay. The skeleton has a copy of each
 //! such directory, and each of its subdirectories gets an overlay of its own. The skeleton also lies between the host and the node's
-//! changes in those overlays. There it supplies the directories that overlayfs could not copy up, because their owner is not mapped,
-//! and it hides the sockets and pid files of the host's servers.
+//! changes in those overlays. There it supplies the directories that overlayfs could not copy up, because their owner or their ACL
+//! names an id that is not mapped. It also hides the sockets and pid files of the host's servers.
 //!
 //! Invariant: the host is only read, and no automount is triggered.
 //! Reference: "Overlay Filesystem" in the documentation of Linux; "Restrictions on mount namespaces" in mount_namespaces(7).
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::fs::{self, File, Metadata, Permissions};
 use std::io;
 use std::os::unix::fs::{FileTypeExt, MetadataExt, PermissionsExt, chown, symlink};
 use std::path::{Path, PathBuf};
 
+use nix::NixPath;
 use nix::sys::stat::{Mode, SFlag, mknod};
 use nix::unistd::{AccessFlags, access};
 
 use super::{ReadOnlyFolder, below};
-use crate::mount_table::MountTable;
+use crate::mount_table::{Mount, MountTable};
 
 /// The entries of `/dev` that a node has. Disks and terminals of the host are not among them.
 const DEVICES: [&str; 10] =
@@ -37,8 +38,8 @@ const FILE_BYTES_MAX: u64 = 256 << 10;
 const COPIED_BYTES_MAX: u64 = 32 << 20;
 /// A directory with more subdirectories, such as that of Docker's images, is not worth an overlay for each, unless the run needs it.
 const SUBDIRECTORIES_MAX: usize = 256;
-/// How many directories of a project are supplied, if they belong to another user or group.
-const FOREIGN_DIRECTORIES_MAX: usize = 2000;
+/// How many directories of a project are examined, from its top down.
+const PROJECT_DIRECTORIES_MAX: usize = 2000;
 
 pub(super) struct Skeleton {
     pub(super) root: PathBuf,
@@ -98,15 +99,24 @@ impl Skeleton {
         File::create(self.place(path)).map(drop)
     }
 
-    /// Supplies the directories of a project that you may write to, although they belong to another user or group.
-    pub(super) fn supply_foreign_directories(&self, project: &Path) -> io::Result<()> {
-        let mut open = vec![project.to_owned()];
-        for _ in 0..FOREIGN_DIRECTORIES_MAX {
-            let Some(path) = open.pop() else { break };
+    /// Supplies the directories of a project that you may write to, and that overlayfs could not copy up together with those above them.
+    pub(super) fn supply_project(&self, project: &Path) -> io::Result<()> {
+        let run_dir = crate::path_alias::of_user(&self.run_dir);
+        let mut open = VecDeque::from([(project.to_owned(), false)]);
+        for _ in 0..PROJECT_DIRECTORIES_MAX {
+            let Some((path, is_below_obstacle)) = open.pop_front() else { break };
             let Ok(found) = path.metadata() else { continue };
-            if is_unmapped(&found) && access(&path, AccessFlags::W_OK).is_ok() {
+            let mut has_obstacle = is_below_obstacle || is_unmapped(&found) || has_acl(&path);
+            if has_obstacle && access(&path, AccessFlags::W_OK).is_ok() {
                 self.supply(&path)?;
-                open.extend(self.subdirectories(&path));
+                has_obstacle = false;
+            }
+            // Most file systems count the subdirectories among the links. Earlier runs would use up the limit.
+            let is_skipped = found.nlink() == 2
+                || (path != project && run_dir.starts_with(&path))
+                || ["/proc", "/sys", "/dev"].map(Path::new).contains(&&*path);
+            if !is_skipped {
+                open.extend(self.subdirectories(&path).into_iter().map(|inner| (inner, has_obstacle)));
             }
         }
         Ok(())
@@ -223,7 +233,7 @@ impl Skeleton {
     }
 
     fn is_trigger(&self, path: &Path) -> bool {
-        self.mounts.holder(path).is_some_and(|mount| mount.is_trigger)
+        self.mounts.holder(path).is_some_and(Mount::is_trigger)
     }
 
     fn is_own(&self, point: &Path) -> bool {
@@ -249,6 +259,22 @@ fn is_left_by_server(path: &Path) -> bool {
 fn is_unmapped(found: &Metadata) -> bool {
     const OVERFLOW_ID: u32 = 65534;
     [found.uid(), found.gid()].contains(&OVERFLOW_ID)
+}
+
+fn has_acl(path: &Path) -> bool {
+    [c"system.posix_acl_access", c"system.posix_acl_default"].iter().any(|name| {
+        // SAFETY: both texts end with a zero. With a size of 0, the call only returns the length of the value.
+        let length = |path: &std::ffi::CStr| unsafe {
+            libc::getxattr(path.as_ptr(), name.as_ptr(), std::ptr::null_mut(), 0)
+        };
+        path.with_nix_path(length).is_ok_and(|length| length > 0)
+    })
+}
+
+/// Whether the sandbox has all users of the host. Only then can overlayfs copy up any file.
+pub(crate) fn maps_all_users() -> bool {
+    let map = fs::read_to_string("/proc/self/uid_map").unwrap_or_default();
+    map.split_whitespace().nth(2).and_then(|count| count.parse().ok()) == Some(u32::MAX)
 }
 
 pub(super) fn copy_attributes(found: &Metadata, place: &Path) -> io::Result<()> {

@@ -35,7 +35,7 @@ impl FileCover {
     /// Returns false if the host has no such file. Async-signal-safe.
     pub fn mount(&self) -> io::Result<bool> {
         let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV;
-        mount(Some(c"tmpfs"), self.staging.as_c_str(), Some(c"tmpfs"), flags, None::<&str>)?;
+        mount(Some(c"tmpfs"), self.staging.as_c_str(), Some(c"tmpfs"), flags, Some(c"size=4m"))?;
         let bound = self.write_and_bind();
         umount2(self.staging.as_c_str(), MntFlags::MNT_DETACH)?;
         match bound {

@@ -1,7 +1,7 @@
 //! What makes a node a host of its own, besides its network: its layer, its host name, its `/dev/shm` and its IPC objects.
 //!
 //! A machine has a mount, a UTS and an IPC namespace. They outlive the node's processes, as a kernel does, until a reboot.
-//! The layer outlives that too, as a disk does.
+//! The layer outlives that too, as a disk does, except for its `/run`.
 //! Invariants: mounts of the sandbox reach every machine, because disks are remounted during a run; no mount of a machine leaves it.
 //! Reference: mount_namespaces(7), uts_namespaces(7), ipc_namespaces(7).
 
@@ -21,13 +21,14 @@ use std::process::Command;
 use std::sync::Arc;
 use std::time::Duration;
 
-use nix::mount::{MsFlags, mount};
+use nix::mount::{MntFlags, MsFlags, mount, umount2};
 use nix::sched::{CloneFlags, setns, unshare};
 use parking_lot::Mutex;
 
 use crate::clock::NodeClock;
 use crate::hosts::own_namespace;
 use crate::layer::{Layer, View};
+use crate::quota::{Layout, Tmpfs};
 pub use cover::FileCover;
 use ipc::IpcNamespace;
 use names::HostTable;
@@ -106,6 +107,8 @@ struct Boot {
     view: View,
     uts: OwnedFd,
     shared_memory: Option<SharedMemory>,
+    /// The files that the containers of the latest start have changed.
+    containers: Mutex<Option<Arc<Tmpfs>>>,
 }
 
 impl Machine {
@@ -159,10 +162,25 @@ impl Machine {
         boot.view.run(|| names::replace_address_in_file(old, new))
     }
 
-    /// Discards all that a kernel keeps in memory: `/dev/shm`, System V objects and POSIX message queues. The node must be down.
+    /// Discards all that a kernel keeps in memory: `/run`, `/dev/shm`, System V objects and POSIX message queues. The node must be down.
     pub(crate) fn reboot(&self) -> io::Result<()> {
         self.state.lock().boot = None;
+        self.layer.reset_runtime_folders()?;
         self.ipc.clear(&self.site.staging)
+    }
+
+    /// Mounts an empty file system at `place`, in which the containers of the next start keep their changes.
+    pub(crate) fn renew_containers(&self, place: &Path) -> io::Result<()> {
+        let boot = self.booted()?;
+        boot.view.run(|| {
+            let mut containers = boot.containers.lock();
+            if containers.take().is_some() {
+                umount2(place, MntFlags::MNT_DETACH)?;
+            }
+            std::fs::create_dir_all(place)?;
+            *containers = Some(self.layer.quota().mount(place, 0o755, Layout::Containers)?);
+            Ok(())
+        })
     }
 
     /// Makes a command run on this machine. Its network is not changed. Call this after its words and its directory are set.
@@ -221,34 +239,10 @@ impl Machine {
         Ok(Boot {
             view: View::of_this_thread()?,
             uts: own_namespace("uts")?,
+            containers: Mutex::default(),
             // This comes last, because it may hide the staging directory.
-            shared_memory: SharedMemory::mount(needed)?,
+            shared_memory: SharedMemory::mount(needed, self.layer.quota())?,
         })
-    }
-}
-
-/// The machines of a cluster by their addresses, for the commands of a store file.
-pub(crate) struct Machines {
-    pub(crate) all: Vec<(IpAddr, std::sync::Weak<Machine>)>,
-    pub(crate) clients: std::sync::Weak<Layer>,
-    pub(crate) shared_folder: PathBuf,
-}
-
-impl stores::system::NodeHosts for Machines {
-    fn shared_folder(&self) -> Option<&Path> {
-        Some(&self.shared_folder)
-    }
-
-    fn enter_as_client(&self, command: &mut Command) -> io::Result<()> {
-        self.clients.upgrade().ok_or_else(|| io::Error::other("the cluster is gone"))?.enter(command)
-    }
-
-    fn enter(&self, address: IpAddr, command: &mut Command) -> io::Result<()> {
-        let machine = self.all.iter().find(|(other, _)| *other == address);
-        match machine.and_then(|(_, machine)| machine.upgrade()) {
-            Some(machine) => machine.enter(command),
-            None => Err(io::Error::other(format!("no host has the address {address}"))),
-        }
     }
 }
 

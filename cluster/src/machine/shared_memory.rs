@@ -11,11 +11,13 @@ use std::io;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::sync::Arc;
 
 use nix::mount::{MsFlags, mount};
 use parking_lot::Mutex;
 
 use crate::layer::{open_directory, path_of};
+use crate::quota::{Layout, Quota, Tmpfs};
 
 const DIRECTORY: &str = "/dev/shm";
 /// The variables that say where programs and libraries are.
@@ -106,17 +108,17 @@ pub(super) struct SharedMemory {
     place: PathBuf,
     /// The directory of the host, which now lies under the tmpfs.
     covered: File,
+    _counted: Arc<Tmpfs>,
     shown: Mutex<BTreeSet<OsString>>,
 }
 
 impl SharedMemory {
     /// Mounts an empty one in the calling thread's namespace. `None` if the host has no such directory, or shares it.
-    pub(super) fn mount(needed: &NeededPaths) -> io::Result<Option<Self>> {
+    pub(super) fn mount(needed: &NeededPaths, quota: &Quota) -> io::Result<Option<Self>> {
         let place = place();
         let (Ok(covered), false) = (open_directory(&place), needed.is_writable) else { return Ok(None) };
-        let flags = MsFlags::MS_NOSUID | MsFlags::MS_NODEV;
-        mount(Some("tmpfs"), &place, Some("tmpfs"), flags, Some("mode=1777"))?;
-        Ok(Some(Self { place, covered, shown: Mutex::default() }))
+        let counted = quota.mount(&place, 0o1777, Layout::Plain)?;
+        Ok(Some(Self { place, covered, _counted: counted, shown: Mutex::default() }))
     }
 
     /// The entries of the host that these paths need, and that are not shown yet.

@@ -16,7 +16,7 @@ use parking_lot::{Mutex, MutexGuard};
 use serde::{Deserialize, Serialize};
 use tokio::sync::mpsc;
 
-use crate::calls::{Call, CallHandler, DataView, FileCall, Listener, Operation};
+use crate::calls::{Call, CallHandler, DataView, FileCall, Interest, Listener, Operation};
 use crate::stalls::FunctionEntry;
 use crate::written::WrittenFiles;
 pub(crate) use held::HeldCall;
@@ -380,8 +380,8 @@ impl LifeWatch {
 }
 
 impl CallHandler for LifeWatch {
-    fn wants_all(&self) -> bool {
-        true
+    fn interests(&self) -> &'static [Interest] {
+        &[Interest::Changes]
     }
 
     /// Counts a call, and hands it to an armed crash point that catches it.

@@ -31,6 +31,7 @@ use crate::output::NodeOutput;
 use crate::points::LifeWatch;
 use crate::process_state::{Answered, NodeSignal, ProcessState};
 use crate::procfs::{self, Stat};
+use crate::quota::Quotas;
 use crate::running_clock::{self, RunningInstant};
 use crate::spawn;
 use crate::stalls::{NodeStalls, StallMeans};
@@ -71,6 +72,8 @@ pub struct Interposers<'a> {
     pub writes: Option<&'a WriteWatch>,
     /// The receiver of the calls that FUSE does not pass on to its disk.
     pub cache_calls: Option<&'a CacheCalls>,
+    /// The receiver of its large reservations of space.
+    pub quotas: Option<&'a Quotas>,
     /// Where the processes that fail are reported, but for the first. For this the node runs under a tracer, if the host allows it.
     pub exits: Option<&'a mpsc::UnboundedSender<ProcessExit>>,
     /// The stalls of its threads.
@@ -174,9 +177,12 @@ impl NodeProcess {
             interposers.watched.map(|watched| Box::new(Arc::clone(watched)) as Box<dyn CallHandler>);
         let writes = interposers.writes.map(|writes| Box::new(writes.clone()) as Box<dyn CallHandler>);
         let cache = interposers.cache_calls.map(|calls| Box::new(calls.clone()) as Box<dyn CallHandler>);
-        let listening = calls::listen(
-            [points, watched, writes, cache, crate::loads::handler()].into_iter().flatten().collect(),
-        )?;
+        let mut handlers =
+            Vec::from_iter([points, watched, writes, cache, crate::loads::handler()].into_iter().flatten());
+        // Reservations do not count, because `fallocate` can fail with EINTR on any host.
+        let is_intercepted = !handlers.is_empty();
+        handlers.extend(interposers.quotas.map(|quotas| Box::new(quotas.clone()) as Box<dyn CallHandler>));
+        let listening = calls::listen(handlers)?;
         let hooks = PreExecHooks {
             mark,
             filter: listening.as_ref().map(CallListening::fd),
@@ -187,7 +193,6 @@ impl NodeProcess {
         let mut child = prepare(command, netns, home, interposers.machine, &output, hooks)?.spawn()?;
         tracer.iter_mut().for_each(Tracer::close_socket);
         let leader = child.id() as i32;
-        let is_intercepted = listening.is_some();
         let heard = listening.map_or(Ok(()), CallListening::confirm);
         let found = heard.and_then(|()| Ok((open_pidfd(leader)?, Members::new(leader, mark, netns)?)));
         let (pidfd, members) = match found {

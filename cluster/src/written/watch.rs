@@ -13,7 +13,7 @@ use stores::node_directory::SHARED;
 use super::file::FileUse;
 use super::purpose::is_named_like_data;
 use super::{FILES_MAX, Purpose, WrittenFile, WrittenFiles};
-use crate::calls::{Access, AccessCall, Call, CallHandler, DataView, FileCall, Listener};
+use crate::calls::{Access, AccessCall, CallHandler, DataView, Interest};
 
 const SHARED_MEMORY: &str = "/dev/shm";
 /// The times of files lag behind the clock by at most this much.
@@ -138,8 +138,8 @@ fn is_of_kernel(path: &Path) -> bool {
 }
 
 impl CallHandler for WriteWatch {
-    fn wants_accesses(&self) -> bool {
-        true
+    fn interests(&self) -> &'static [Interest] {
+        &[Interest::Syncs, Interest::Accesses]
     }
 
     fn sees_access(&mut self, call: &AccessCall) {
@@ -152,9 +152,5 @@ impl CallHandler for WriteWatch {
         } else if !is_of_kernel(&path) {
             self.note_outside(call, path);
         }
-    }
-
-    fn takes(&mut self, _: &Arc<Listener>, _: &Call, _: &FileCall) -> bool {
-        false
     }
 }

@@ -21,14 +21,6 @@ use crate::{CONFIG, ROOT, volumes};
 const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 #[derive(Deserialize)]
-#[serde(rename_all = "snake_case")]
-enum Request {
-    Container(Settings),
-    /// Mounts the `/dev/shm` that the services of a node share at this path, and runs the program of the host that starts them.
-    SharedMemory(PathBuf),
-}
-
-#[derive(Deserialize)]
 struct Settings {
     unpacked: PathBuf,
     /// Empty: that of the image.
@@ -38,8 +30,8 @@ struct Settings {
     staging: String,
     /// The directories of the host that the program sees. Outer ones come first.
     shared: Vec<PathBuf>,
-    /// The `/dev/shm` of a node that has several services.
-    shared_memory: Option<PathBuf>,
+    /// The folder of the working directory that takes the changes of all containers of this start. The harness limits its size.
+    scratch: PathBuf,
     /// The variables that the store file sets. They win over those of the image.
     own_variables: Vec<String>,
 }
@@ -50,19 +42,8 @@ pub(crate) fn failed<E: std::fmt::Display>(what: &str) -> impl Fn(E) -> io::Erro
 
 /// Runs these words, or else the command of the image. Returns only if that fails.
 pub fn enter(request: &str, words: &[String]) -> io::Result<Infallible> {
-    let request = serde_json::from_str(request)?;
+    let settings: &Settings = &serde_json::from_str(request)?;
     mounts::make_private()?;
-    match request {
-        Request::Container(settings) => run_in_container(&settings, words),
-        Request::SharedMemory(directory) => {
-            mounts::tmpfs(&directory, "mode=1777")?;
-            let (program, arguments) = words.split_first().ok_or(io::ErrorKind::InvalidInput)?;
-            Err(Command::new(program).args(arguments).exec())
-        }
-    }
-}
-
-fn run_in_container(settings: &Settings, words: &[String]) -> io::Result<Infallible> {
     let config: Config = serde_json::from_slice(
         &fs::read(settings.unpacked.join(CONFIG)).map_err(failed("read the unpacked image"))?,
     )?;
@@ -94,16 +75,15 @@ fn run_in_container(settings: &Settings, words: &[String]) -> io::Result<Infalli
 /// Sets up the file tree of the container, and moves this process to its working directory.
 fn change_root(settings: &Settings, config: &Config, host_name: &str) -> io::Result<()> {
     let image = settings.unpacked.join(ROOT);
-    let scratch = env::current_dir()?.join("container");
+    let scratch = env::current_dir()?.join(&settings.scratch);
     // The services of a node start together, and have the same volumes.
-    fs::create_dir_all(&scratch)?;
     let lock = File::open(&scratch)?;
     lock.lock()?;
     let mut root = Root::new(&image, &scratch)?;
-    root.mount_defaults(settings.shared_memory.as_deref())?;
+    root.mount_defaults()?;
 
     // Under this second path, our own changes to the data directory are not taken for crash points of the store.
-    let data = scratch.join("data");
+    let data = root.own_folder().join("data");
     fs::create_dir(&data)?;
     mounts::bind(&settings.data, &data)?;
     let volumes = volumes::of_image(&image, &config.volumes())?;
@@ -128,6 +108,8 @@ fn change_root(settings: &Settings, config: &Config, host_name: &str) -> io::Res
     if !working_directory.is_dir() {
         kept.push(place);
     }
+    // The node's directory is shared with all that is mounted in it, except for this.
+    mounts::make_unbindable(&scratch)?;
     for directory in settings.shared.iter().filter(|path| path.parent().is_some() && path.is_dir()) {
         root.share(directory, &kept)?;
     }

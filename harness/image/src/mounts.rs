@@ -4,8 +4,8 @@
 //! Reference: the OCI Runtime Specification, "Default Filesystems", "Default Devices" and "Dev symbolic links"; pivot_root(2); and
 //! "Overlay Filesystem" in the documentation of Linux.
 
-use std::fs::{self, File};
-use std::os::unix::fs::symlink;
+use std::fs::{self, File, Permissions};
+use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 use std::{env, io};
 
@@ -33,39 +33,51 @@ pub(crate) fn make_private() -> io::Result<()> {
         .map_err(failed("create a mount namespace"))
 }
 
-/// Mounts an empty file system in memory.
-pub(crate) fn tmpfs(place: &Path, options: &str) -> io::Result<()> {
-    fs::create_dir_all(place)?;
-    mount(Some("tmpfs"), place, Some("tmpfs"), MsFlags::MS_NOSUID, Some(options))
-        .map_err(failed("mount a tmpfs"))
-}
-
 pub(crate) fn bind(source: &Path, place: &Path) -> io::Result<()> {
     mount(Some(source), place, NONE, MsFlags::MS_BIND | MsFlags::MS_REC, NONE)
         .map_err(failed(&format!("mount {}", source.display())))
 }
 
+/// Creates a folder unless it exists, and mounts it.
+fn mount_folder(folder: &Path, mode: u32, place: &Path) -> io::Result<()> {
+    fs::create_dir_all(folder)?;
+    fs::set_permissions(folder, Permissions::from_mode(mode))?;
+    bind(folder, place)
+}
+
+/// Keeps a mount out of all later bind mounts of the directories above it.
+pub(crate) fn make_unbindable(place: &Path) -> io::Result<()> {
+    Ok(mount(NONE, place, NONE, MsFlags::MS_UNBINDABLE, NONE)?)
+}
+
 /// The root of a container that is being set up.
 pub(crate) struct Root {
     path: PathBuf,
+    /// The folder of this container, with its upper directory and its `/dev`.
+    own_folder: PathBuf,
     /// The places below it at which directories of the host are mounted.
     of_host: Vec<PathBuf>,
 }
 
 impl Root {
-    /// Mounts the image with a layer in memory over it. `scratch` is covered with a tmpfs for that.
+    /// Mounts the image with a layer over it, which lies in a new folder of the file system at `scratch`. Only one process may do so at a time.
+    ///
+    /// To name a file that fills `scratch`, the harness takes each folder on its second level for a part of a root directory.
     pub(crate) fn new(image: &Path, scratch: &Path) -> io::Result<Self> {
-        tmpfs(scratch, "mode=0755")?;
-        env::set_current_dir(scratch)?;
+        let own_folder = scratch.join(fs::read_dir(scratch)?.count().to_string());
+        fs::create_dir(&own_folder)?;
+        env::set_current_dir(&own_folder)?;
         ["lower", "upper", "work", "root"].iter().try_for_each(fs::create_dir)?;
         // The options could not hold a path with a comma or a colon.
         bind(image, "lower".as_ref())?;
         let options = Some("lowerdir=lower,upperdir=upper,workdir=work,userxattr");
         mount(Some("overlay"), "root", Some("overlay"), MsFlags::empty(), options)
             .map_err(failed("mount the image, which needs overlayfs of Linux 5.11 or later"))?;
-        // The node's directory is shared with all that is mounted in it, except for this.
-        mount(NONE, scratch, NONE, MsFlags::MS_UNBINDABLE, NONE)?;
-        Ok(Self { path: scratch.join("root"), of_host: Vec::new() })
+        Ok(Self { path: own_folder.join("root"), own_folder, of_host: Vec::new() })
+    }
+
+    pub(crate) fn own_folder(&self) -> &Path {
+        &self.own_folder
     }
 
     /// The place of a directory of the container. It is created if it is missing.
@@ -88,8 +100,8 @@ impl Root {
         Ok(place)
     }
 
-    /// Mounts `/proc`, `/sys` and a new `/dev`. Its `shm` is the directory `shared_memory`, or else a new file system.
-    pub(crate) fn mount_defaults(&mut self, shared_memory: Option<&Path>) -> io::Result<()> {
+    /// Mounts `/proc`, `/sys` and a new `/dev`. All containers of this start share its `shm`.
+    pub(crate) fn mount_defaults(&mut self) -> io::Result<()> {
         for name in ["proc", "sys"] {
             let source = Path::new("/").join(name);
             let place = self.path.join(name);
@@ -101,7 +113,7 @@ impl Root {
         }
         let dev = self.path.join("dev");
         make_directory(&dev)?;
-        tmpfs(&dev, "mode=0755")?;
+        mount_folder(&self.own_folder.join("devices/dev"), 0o755, &dev)?;
         for name in DEVICES {
             // A user namespace cannot create devices.
             let device = Path::new("/dev").join(name);
@@ -115,10 +127,11 @@ impl Root {
         let options = Some("newinstance,ptmxmode=0666,mode=0620");
         // Some kernels have no terminals, and few stores need one.
         let _ = mount(Some("devpts"), &dev.join("pts"), Some("devpts"), MsFlags::MS_NOSUID, options);
-        match shared_memory {
-            Some(directory) => bind(directory, &dev.join("shm")),
-            None => tmpfs(&dev.join("shm"), "mode=1777"),
-        }
+        mount_folder(
+            &self.own_folder.with_file_name("common").join("memory/dev/shm"),
+            0o1777,
+            &dev.join("shm"),
+        )
     }
 
     /// Replaces a file in `/etc`, also if it is a link. Call this before [`Self::share`].

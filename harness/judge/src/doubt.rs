@@ -2,14 +2,19 @@
 
 use rundir::RunRecord;
 
-use crate::Check;
 use crate::limitations::{Effect, Remedy, reason};
+use crate::{Check, INVARIANTS};
 
-/// Why this run says nothing about the store, if so: its disk was too small, or a call on a file was interrupted.
+/// Why this run says nothing about the store, if so: a disk or a layer was too small, a call on a file was interrupted, or an
+/// invariant could not see its input.
 pub(crate) fn of_run(record: &RunRecord, checks: &[Check]) -> Option<String> {
     let loss_of_service =
         || reason(record, Effect::VoidsLossOfService).filter(|_| has_only_lost_service(checks));
-    reason(record, Effect::VoidsAllChecks(Remedy::HigherLimit)).or_else(loss_of_service)
+    let has_other_violation = checks.iter().any(|check| check.is_violated() && check.name != INVARIANTS);
+    let of_invariants = || reason(record, Effect::VoidsInvariants).filter(|_| !has_other_violation);
+    reason(record, Effect::VoidsAllChecks(Remedy::HigherLimit))
+        .or_else(loss_of_service)
+        .or_else(of_invariants)
 }
 
 /// A remark on a crash or an outage that counts, although EINTR may have caused it.

@@ -365,7 +365,10 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     };
     judged.exercised.omissions.extend(unchecked::of_verdicts(&judged, &recorded));
     rule::add(suite, &recorded, &mut judged);
-    judged.is_gap = is_gap(&plan, &judged) && !(examined.is_store_file_wrong && judged.rule.is_none());
+    // The store file can remove these causes, so the gate must not pass over them.
+    let is_too_small = recorded.record.as_ref().is_some_and(limitations::needs_higher_limit);
+    let is_mistake = is_too_small || (examined.is_store_file_wrong && judged.rule.is_none());
+    judged.is_gap = is_gap(&plan, &judged) && !is_mistake;
     Ok(Judgement { room: limits.memory.saturating_sub(recorded.history.bytes()), judged, recorded, plan })
 }
 

@@ -19,6 +19,8 @@ pub(crate) enum Effect<'r> {
     VoidsAllChecks(Remedy),
     /// The run has no verdict, unless it proves a wrong answer.
     VoidsAllButWrongAnswers,
+    /// The run has no verdict, unless it violates a check other than `invariants`.
+    VoidsInvariants,
     /// The run has no verdict if it has violations, and all of them are a loss of service.
     VoidsLossOfService,
     /// A loss of service has no verdict if the times and the logs point to this disk.
@@ -63,6 +65,8 @@ fn effect<'r>(limitation: &'r Limitation, record: &RunRecord) -> Option<(Effect<
         Limitation::UnscaledTime { why } => (Effect::VoidsAllChecks(Remedy::OtherTimers), why.clone()),
         Limitation::Breakpoint { why } => (Effect::VoidsAllChecks(Remedy::NoBreakpoints), why.clone()),
         Limitation::FilledDisk(disk) => (Effect::VoidsAllChecks(Remedy::HigherLimit), disk.to_string()),
+        Limitation::FilledLayer(layer) => (Effect::VoidsAllChecks(Remedy::HigherLimit), layer.to_string()),
+        Limitation::UnsharedFile(file) => (Effect::VoidsInvariants, file.to_string()),
         Limitation::Overload(overload) => (Effect::VoidsAllButWrongAnswers, overload.to_string()),
         Limitation::NearlyFilledDisk(disk) => (Effect::VoidsLossOfService, disk.to_string()),
         Limitation::InterruptibleNode(node) if node.has_logged_eintr => {
@@ -125,6 +129,11 @@ pub(crate) fn low_host_disk(record: &RunRecord) -> Option<(&LowDisk, String)> {
 /// Whether the checks of a run were dropped because a node may have failed at a breakpoint.
 pub fn blames_breakpoints(record: &RunRecord) -> bool {
     reason(record, Effect::VoidsAllChecks(Remedy::NoBreakpoints)).is_some()
+}
+
+/// Whether the checks of a run were dropped because a disk or a layer was too small.
+pub(crate) fn needs_higher_limit(record: &RunRecord) -> bool {
+    reason(record, Effect::VoidsAllChecks(Remedy::HigherLimit)).is_some()
 }
 
 /// Whether a node has logged an EINTR that raftcheck may have caused.

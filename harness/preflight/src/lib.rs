@@ -132,9 +132,13 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     cluster.watch_writes();
     if let Err(error) = cluster.launch(options.ready_timeout, None, Some(&waiting)).await {
         let error = error.to_string();
-        let note = layers::unshared_files(&cluster, &locked_in_several(), &error)
-            .map(|note| format!("\n\nnote: {note}"));
-        let with_note = error.trim_end().to_owned() + &note.unwrap_or_default();
+        if let Some(why) = recording::filled_space(&cluster) {
+            return Err(format!("{why}\n{error}"));
+        }
+        let notes =
+            [layers::unshared_files(&cluster, &locked_in_several(), &error), cluster.unused_writable_paths()];
+        let notes = String::from_iter(notes.into_iter().flatten().map(|note| format!("\n\nnote: {note}")));
+        let with_note = error.trim_end().to_owned() + &notes;
         return excuse(lack_of_room(&cluster, directory, &error), &error).ok_or(with_note);
     }
     let who = if system_use.nodes == 1 {
@@ -147,6 +151,11 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     let mut trial = Trial::new(cluster);
     let mut mistakes = examine(&mut trial, directory, begun).await;
     mistakes.extend(trial.logs(&mut reporter));
+    let unshared = trial.cluster.unshared_file(|| system_use.build().ok()).await;
+    // The other mistakes may only be consequences of these.
+    let causes =
+        recording::filled_space(&trial.cluster).into_iter().chain(unshared.map(|file| file.to_string()));
+    mistakes.splice(..0, causes);
     let unreachable_data = trial.data_places();
     let locked = locked_in_several();
     trial.cluster.stop_all(Duration::from_millis(500)).await;
@@ -156,6 +165,7 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     if unshared_files.is_none() {
         layers::list_changes(&trial.cluster);
     }
+    trial.cluster.unused_writable_paths().iter().for_each(|note| report::conclude("note", note));
     unreachable_data.iter().for_each(|warning| report::conclude("warning", warning));
     if mistakes.is_empty() {
         return Ok(Exit::AsExpected);

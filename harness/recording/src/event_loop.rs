@@ -683,7 +683,7 @@ impl EventLoop {
         }
         if now >= self.state.next_progress {
             self.state.next_progress = now + self.clock.span(PROGRESS_EVERY);
-            if self.cluster.unscaled_time().is_some() || self.cluster.filled_disk().is_some() {
+            if self.cluster.unscaled_time().is_some() || crate::filled_space(&self.cluster).is_some() {
                 // The run will have no verdict, so it ends as at Ctrl-C.
                 let _ = self.sender.send(Incoming::Interrupted);
             }

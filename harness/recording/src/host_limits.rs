@@ -40,6 +40,7 @@ pub(super) fn write(
     record.limitations.retain(|known| !matches!(known, Limitation::LowHostDisk(_)));
     record.limitations.extend(low_disk.map(Limitation::LowHostDisk));
     note_overload(record, OVERLOAD.get().copied());
+    crate::limitations::renew_filled_layer(record, cluster);
     record.versions = cluster.versions_run().into_iter().collect();
     crate::node_repairs::note(record, cluster, clock);
     dir.write_record(record)

@@ -79,6 +79,7 @@ use executor::StepExecutor;
 use faults::FaultExecutor;
 use first_start::AfterFailedStart;
 use guests::{GuestArgs, Guests};
+pub use limitations::filled_space;
 use member_log::MemberLog;
 use memory::Memory;
 use nix::sys::resource::{UsageWho, getrusage};
@@ -228,7 +229,7 @@ async fn run(args: &Args, outside: u32) -> Result {
     let mut written = host_limits::write(&mut record, &cluster, clock, &dir);
     let mut probes = event_loop.into_probes(&plan);
     let is_complete = result == Ok(RunEnd::Complete);
-    if is_complete && !args.keep_running && !limitations::has_filled_disk(&record) {
+    if is_complete && !args.keep_running && !limitations::has_filled_space(&record) {
         probes.examine(&mut record).await;
         written = host_limits::write(&mut record, &cluster, clock, &dir);
     }
@@ -240,21 +241,17 @@ async fn run(args: &Args, outside: u32) -> Result {
         logs_read = probes.wait.finish(&mut record).await;
         written = host_limits::write(&mut record, &cluster, clock, &dir);
     }
-    if let Some(audit) = &audit {
-        written = written.and(audit.write(dir.path()));
+    let unshared = limitations::note_unshared_file(&mut record, &cluster, &plan).await;
+    if unshared.is_some() {
+        written = dir.write_record(&record);
     }
-    if let Some((coverage, at_start)) = coverage.zip(at_start) {
-        written = written.and(write_coverage(&dir, &coverage, at_start));
-    }
+    written = written.and(write_examinations(&dir, audit.as_ref(), coverage.as_ref().zip(at_start)));
     if is_complete && args.keep_running && !host_limits::has_overload(&record) {
         keep(&cluster, outside).await?;
     }
     cluster.stop_all(STOP_GRACE).await;
     let saved = cluster.save_disks();
-    let end = result?;
-    if let Some(error) = setup_error {
-        return Err(error);
-    }
+    let end = end_or_error(result.and_then(|end| setup_error.map_or(Ok(end), Err)), unshared, &cluster)?;
     written?;
     steps_written?;
     logs_read?;
@@ -263,6 +260,17 @@ async fn run(args: &Args, outside: u32) -> Result {
     warn_of_troubles(&cluster);
     output::event(&RunEvent::Finished { at: clock.now(), interrupted: end == RunEnd::Interrupted });
     Ok(())
+}
+
+/// An invariant that misses a file is a mistake of the store file, even if the run has come to its end.
+fn end_or_error(result: Result<RunEnd>, unshared: Option<String>, cluster: &Cluster) -> Result<RunEnd> {
+    match result {
+        Ok(end) => unshared.map_or(Ok(end), |mistake| Err(RecordingError::Setup(mistake))),
+        Err(error @ RecordingError::Setup(_)) => {
+            Err(limitations::explain(error, limitations::small_space(cluster).or(unshared), cluster))
+        }
+        Err(error) => Err(limitations::explain(error, filled_space(cluster), cluster)),
+    }
 }
 
 fn write_steps_of_guests(event_loop: &EventLoop) -> Result {
@@ -284,6 +292,15 @@ async fn examine_replicas(
         probes.examine_majority(&ReplicaProgress::default(), record).await;
     }
     None
+}
+
+fn write_examinations(
+    dir: &RunDir,
+    audit: Option<&rundir::audit::AuditRecord>,
+    coverage: Option<(&WatchedCoverage, std::result::Result<(), String>)>,
+) -> std::io::Result<()> {
+    let of_audit = audit.map_or(Ok(()), |audit| audit.write(dir.path()));
+    of_audit.and(coverage.map_or(Ok(()), |(coverage, at_start)| write_coverage(dir, coverage, at_start)))
 }
 
 /// `at_start` says whether a server with functions was running when the cluster had started.
@@ -343,8 +360,8 @@ async fn start(
         return Ok(Start::Ended);
     }
     if let Err(error) = launched {
-        if let Some(disk) = cluster.filled_disk().or(cluster.nearly_filled_disk()) {
-            return Err(RecordingError::Setup(format!("{disk}\n{error}")));
+        if let cause @ Some(_) = limitations::small_space(cluster) {
+            return Err(limitations::explain(error.into(), cause, cluster));
         }
         if let Some(why) = host_limits::lack_of_room(cluster, dir.path(), &error.to_string()) {
             return Err(RecordingError::Lacks(Lack::Other, why));
@@ -354,7 +371,8 @@ async fn start(
         if is_timeout && host_limits::blame_overload(&mut record) {
             return end(record).await;
         }
-        match first_start::after_failure(error, plan, cluster, clock)? {
+        let after = first_start::after_failure(error, plan, cluster, clock);
+        match after.map_err(|error| limitations::explain(error, None, cluster))? {
             AfterFailedStart::End(mut record) => {
                 record.note_timer_delay(timer_delay.mean_ns());
                 return end(*record).await;
@@ -364,6 +382,7 @@ async fn start(
     }
     if let Some(StartCopy::Make(folder)) = &plan.copy {
         cluster.stop_all(COPY_GRACE).await;
+        filled_space(cluster).map_or(Ok(()), |why| Err(RecordingError::Setup(why)))?;
         cluster.save_files(folder)?;
         return end(RunRecord::empty()).await;
     }
@@ -383,10 +402,10 @@ fn explain_failed_warm_up(
     unprepared: Option<String>,
     record: &mut RunRecord,
 ) -> Option<RecordingError> {
-    if let Some(disk) = limitations::small_disk(record) {
-        return Some(RecordingError::Setup(disk.to_string()));
-    }
     let errors = event_loop.warm_up_errors();
+    if limitations::small_space(cluster).is_some() {
+        return Some(RecordingError::Setup(warm_up_failure::warm_up_failed(errors, cluster)));
+    }
     if host_limits::blame_overload(record) {
         return None;
     }

@@ -3,7 +3,10 @@
 //! Invariant: of two limitations with the same effect, the one that gives the better reason comes first.
 
 use cluster::cluster::Cluster;
-use rundir::{FilledDisk, Limitation, RunRecord};
+use rundir::plan::Plan;
+use rundir::{EndRecord, Limitation, RunRecord};
+
+use crate::error::RecordingError;
 
 /// The limitations that are known even if the cluster never came up.
 pub(super) fn of_any_run(cluster: &Cluster) -> Vec<Limitation> {
@@ -52,14 +55,50 @@ fn of_files(cluster: &Cluster) -> impl Iterator<Item = Limitation> {
     limitations.into_iter().flatten()
 }
 
-pub(super) fn has_filled_disk(record: &RunRecord) -> bool {
-    record.limitations.iter().any(|known| matches!(known, Limitation::FilledDisk(_)))
+/// A layer may fill at any time, also while the probes confirm an outage. So this comes before each write of the record.
+pub(super) fn renew_filled_layer(record: &mut RunRecord, cluster: &Cluster) {
+    record.limitations.retain(|known| !matches!(known, Limitation::FilledLayer(_)));
+    record.limitations.extend(cluster.filled_layer().map(Limitation::FilledLayer));
 }
 
-/// The simulated disk that a node has filled, or else the one that a node has found nearly full.
-pub(super) fn small_disk(record: &RunRecord) -> Option<FilledDisk> {
-    record.limitations.iter().find_map(|known| match known {
-        Limitation::FilledDisk(disk) | Limitation::NearlyFilledDisk(disk) => Some(*disk),
-        _ => None,
-    })
+pub(super) fn has_filled_space(record: &RunRecord) -> bool {
+    record
+        .limitations
+        .iter()
+        .any(|known| matches!(known, Limitation::FilledDisk(_) | Limitation::FilledLayer(_)))
+}
+
+/// Says which disk or layer is full, if one is. The run will then have no verdict.
+pub fn filled_space(cluster: &Cluster) -> Option<String> {
+    let of_layer = || Some(cluster.filled_layer()?.to_string());
+    cluster.filled_disk().map(|disk| disk.to_string()).or_else(of_layer)
+}
+
+/// As [`filled_space`], or else says which simulated disk a node has found nearly full.
+pub(super) fn small_space(cluster: &Cluster) -> Option<String> {
+    filled_space(cluster).or_else(|| Some(cluster.nearly_filled_disk()?.to_string()))
+}
+
+/// Looks for a file of the clients that an invariant cannot see, and notes it. Returns the mistake of the store file.
+pub(super) async fn note_unshared_file(
+    record: &mut RunRecord,
+    cluster: &Cluster,
+    plan: &Plan,
+) -> Option<String> {
+    if record.end == EndRecord::Interrupted {
+        return None;
+    }
+    let file = cluster.unshared_file(|| plan.suite.system.build().ok()).await?;
+    record.limitations.push(Limitation::UnsharedFile(file.clone()));
+    Some(file.to_string())
+}
+
+/// Begins an error with its likely cause in the store file, if there is one. A setup error also names the missing paths of `writable`.
+pub(super) fn explain(error: RecordingError, cause: Option<String>, cluster: &Cluster) -> RecordingError {
+    use RecordingError::{Failed, Lacks, Setup};
+    match (cause, cluster.unused_writable_paths(), error) {
+        (Some(cause), _, Setup(why) | Failed(why) | Lacks(_, why)) => Setup(format!("{cause}\n{why}")),
+        (None, Some(paths), Setup(why)) => Setup(format!("{}\n  note: {paths}", why.trim_end())),
+        (.., error) => error,
+    }
 }

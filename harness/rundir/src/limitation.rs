@@ -2,7 +2,7 @@
 //!
 //! These are only facts. `limitations.rs` of the judge says what each kind does to a verdict.
 
-use cluster::cluster::{FilledDisk, InterruptibleNode, UnreachedData};
+use cluster::cluster::{FilledDisk, FilledLayer, InterruptibleNode, UnreachedData, UnsharedFile};
 use cluster::host_disks::LowDisk;
 use cluster::running_clock::Overload;
 use serde::{Deserialize, Serialize};
@@ -19,6 +19,10 @@ pub enum Limitation {
     FilledDisk(FilledDisk),
     /// A node has found its simulated disk nearly full.
     NearlyFilledDisk(FilledDisk),
+    /// A layer was too small for its node, or for the client programs.
+    FilledLayer(FilledLayer),
+    /// An invariant has looked for a file that lies in the layer of the client programs.
+    UnsharedFile(UnsharedFile),
     /// raftcheck may have caused EINTR in a node.
     InterruptibleNode(InterruptibleNode),
     /// A file system of the host had little room. This is the one that had the least.

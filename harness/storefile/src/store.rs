@@ -109,15 +109,19 @@ keys! {
     /// How clients speak to the store.
     const CLIENT: Key<Custom> = key("client", Custom(calls::client_shape));
 
-    /// The size of each node's simulated disk in memory. The default is 1GiB.
+    /// The size of each node's simulated disk, or of its data directory with `data: memory`. The default is 1GiB.
     const DISK_SIZE: Key<Size> = key("disk-size", Size(1 << 20..=1 << 40, "4GiB"));
+
+    /// How much each node, and all client programs together, may write to [the layer](sandbox.md#the-layer) in memory.
+    /// The default is 256MiB.
+    const LAYER_SIZE: Key<Size> = key("layer-size", Size(16 << 20..=1 << 40, "1GiB"));
 
     /// Paths that hold no data, such as `{shared}/backups`. Disk faults need not reach them. `*` stands for any part
     /// of a path.
     const NOT_DATA: Key<Custom> = key("not-data", Custom(|| some(text())));
 
     /// The host's paths that nodes and client programs may really change, relative to `{folder}`. A missing one is
-    /// created as a folder.
+    /// created as a folder, which stays only if it is used.
     const WRITABLE: Key<Custom> = key("writable", Custom(|| some(text())));
 
     /// The further clusters that a hunt may draw. `{}` allows none.
@@ -151,6 +155,7 @@ pub(crate) fn read(
     };
     read_promises(&mut fields, &mut store, out);
     store.disk_bytes = DISK_SIZE.read(&mut fields, out);
+    store.layer_bytes = LAYER_SIZE.read(&mut fields, out);
     store.not_data =
         NOT_DATA.take(&mut fields).map(|entry| storage::not_data(&entry.value, out)).unwrap_or_default();
     let on_host = chosen.and(["folder"]);

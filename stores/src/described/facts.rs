@@ -1,12 +1,13 @@
 //! The facts of a description.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use vocabulary::event::{EventKind, EventKinds};
 
 use super::{Description, KnownAction, StatusField, Transport};
 use crate::action::{ActionFacts, BACKUP, RESTORE, Rejoin, RestoreFacts};
-use crate::application::InvariantFacts;
+use crate::application::{Holds, InvariantFacts};
 use crate::facts::{Addressing, LeaderQuestion, Speaker, StoreFacts, ToldEvents};
 use crate::intern::Lists;
 use crate::order::OrderKind;
@@ -42,6 +43,14 @@ impl Description {
         let named = |name| self.actions.iter().find(|action| action.name == name);
         let restore = named(BACKUP).and(named(RESTORE))?;
         Some(if restore.is_before_start { RestoreFacts::BeforeStart } else { RestoreFacts::AfterStart })
+    }
+
+    fn invariant_commands(&self) -> BTreeSet<String> {
+        let all = self.parts().flat_map(|part| &part.invariants);
+        all.filter(|invariant| invariant.holds != Holds::Sometimes)
+            .filter(|invariant| matches!(invariant.probe.request.how, Transport::Run(_)))
+            .map(|invariant| invariant.name.clone())
+            .collect()
     }
 
     /// Roles inherit theirs, so each name is listed once.
@@ -233,6 +242,8 @@ impl Description {
                     .map(|pattern| pattern.replace("{folder}", &self.folder.to_string_lossy())),
             ),
             disk_bytes: self.disk_bytes,
+            layer_bytes: self.layer_bytes,
+            invariant_commands: self.invariant_commands(),
             has_prepare: self.front().prepare.is_some(),
             prepare_is_one_request: self.parts().filter_map(|part| part.prepare.as_ref()).all(|probe| {
                 matches!(probe.request.how, Transport::Http { .. } | Transport::Resp(_) | Transport::Line(_))

@@ -17,7 +17,7 @@ use super::node::Described;
 use super::shell::has_syntax;
 use super::versions::with_program;
 use super::{ASSERTIONS_FILES, ASSERTIONS_VARIABLE, Stop, UnpackedImage, WriteTime, services};
-use crate::node_directory::{CERTIFICATES, HOME, TEMPORARY, uncovered};
+use crate::node_directory::{CERTIFICATES, CONTAINERS, HOME, TEMPORARY, uncovered};
 use crate::stop::{Recipients, Shutdown, StopSignal};
 use crate::system::{Bootstrap, JoinMode, NodeCommand, NodeSpec};
 
@@ -179,9 +179,6 @@ impl Described {
             }
             let headers = serde_json::to_string(&headers).unwrap_or_default();
             words.splice(..0, [this_program(), services::COMMAND.to_owned(), headers, "--".to_owned()]);
-            if let Some(directory) = self.shared_memory(node) {
-                words.splice(..0, in_image(&serde_json::json!({ "shared_memory": directory })));
-            }
         }
         // Each start empties its file of assertions.
         let assertions =
@@ -217,12 +214,6 @@ impl Described {
             (None, Some(number)) => Shutdown::Signal(StopSignal { number, to: Recipients::Main }),
             (None, None) => Shutdown::default(),
         }
-    }
-
-    /// Each service of an image has a container of its own. They share this directory as their `/dev/shm`.
-    fn shared_memory(&self, node: &NodeSpec) -> Option<PathBuf> {
-        let part = self.description.of(node.id);
-        (part.image.is_some() && !part.services.is_empty()).then(|| home_of(node).join("container-shm"))
     }
 
     /// The command of the repair for a service, or for the only program of a node, if this is the start that the repair has asked for.
@@ -270,10 +261,10 @@ impl Described {
                 "data": node.data_dir,
                 "staging": VOLUME_STAGING,
                 "shared": shared,
-                "shared_memory": self.shared_memory(node),
+                "scratch": CONTAINERS,
                 "own_variables": own,
             });
-            words.splice(..0, in_image(&serde_json::json!({ "container": settings })));
+            words.splice(..0, in_image(&settings));
             return words;
         }
         let mut words = resolve(folder, words);

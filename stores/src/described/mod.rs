@@ -221,6 +221,9 @@ pub struct Description {
     /// The size of the simulated disk of each node.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub disk_bytes: Option<u64>,
+    /// The size of each layer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub layer_bytes: Option<u64>,
 }
 
 impl Description {

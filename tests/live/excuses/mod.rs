@@ -6,6 +6,7 @@
 
 mod application;
 mod exits;
+mod layers;
 mod members;
 mod promises;
 
@@ -138,6 +139,8 @@ fn pair_of_habit() -> Vec<Case> {
         ("child-that-exits", exits::of_child()),
         ("alarming-line", exits::alarming_line()),
         ("never-served", members::never_served()),
+        ("nearly-filled-layer", layers::nearly_filled()),
+        ("equal-paths-in-layers", layers::equal_paths()),
         ("slow-restart", members::slow_restart()),
         ("non-voter", members::non_voter()),
         ("restart-after-disk-error", members::restart_after_disk_error()),

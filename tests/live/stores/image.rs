@@ -155,6 +155,17 @@ fn faults_reach_the_volumes_of_an_image_and_nothing_else_is_written() {
 }
 
 #[test]
+fn the_changes_of_a_container_count_towards_its_layer() {
+    let place = place();
+    let keys = r#"image: ./layout
+layer-size: 16MiB
+nodes: 1
+start: sh -c 'printf %3000000s . >/dev/shm/few; printf %3000000s . >/dev/few; printf %12000000s . >/spill; exit 1'"#;
+    place.write("boxed.yaml", STORE.replace("image: ./layout", keys));
+    command(&place, &["try", "boxed.yaml"]).exits(1).complains("layer of 16MiB in memory, with /spill.");
+}
+
+#[test]
 fn services_share_their_memory_and_the_build_may_write_the_image() {
     let place = place();
     let services = r#"image: ./built.tar

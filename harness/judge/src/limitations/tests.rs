@@ -83,6 +83,16 @@ fn each_kind_of_limitation_has_its_effect() {
         ),
         (breakpoint(), "at a breakpoint", VOIDS_ALL),
         (disk("filled-disk"), "n1 has filled its simulated disk of 1GiB", VOIDS_ALL),
+        (
+            json!({ "kind": "filled-layer", "node": 1, "bytes": 1 << 28, "culprit": { "file": "/tmp/spill" } }),
+            "n1 has filled its layer of 256MiB in memory, with /tmp/spill. Raise `layer-size`",
+            VOIDS_ALL,
+        ),
+        (
+            json!({ "kind": "unshared-file", "invariant": "total", "path": "/tmp/sent" }),
+            "`total` looks for /tmp/sent",
+            [(Inconclusive, true), (Differs, false), (Differs, false)],
+        ),
         (overload(), "overloaded", [(Inconclusive, true), (Inconclusive, true), (Differs, false)]),
         (disk("nearly-filled-disk"), "simulated disk", VOIDS_CRASH),
         (interruptible(true), "has logged EINTR", VOIDS_CRASH),
