@@ -72,7 +72,7 @@ fn changes_stay_in_the_layer_of_their_node_as() -> Vec<Case> {
             project.write("notes.txt", "mine");
             project.edit("store.yaml", "get: /ready", &format!("run: 'sh ready.sh {{name}} /tmp/{file}'"));
             project.write("ready.sh", "grep -q $1 $2 && exec /usr/bin/python3 -S -c \"import socket; socket.create_connection(('$1', 8000))\"");
-            run(&project, "run s.yaml").exits(0);
+            run(&project, "run s.yaml --keep-data").exits(0);
 
             assert_eq!(project.output("n1", "stdout.log"), ["n1 n1 n1 mine"]);
             assert_eq!(project.output("n2", "stdout.log"), ["n2 n2 n2 mine", "n2 n2 n2 n2 n2 n2"]);

@@ -37,7 +37,9 @@ fn a_node_that_is_started_twice_is_refused_or_not_listened_to() {
         )
     };
     let text = steps::suite("  spares: 1\n", "", &["shared", "empty", "copy"].map(twin).concat());
-    place.run(&text.replace("checks: [", "checks: [commit-monotonic, term-monotonic, "), &[]).exits(0);
+    place
+        .run(&text.replace("checks: [", "checks: [commit-monotonic, term-monotonic, "), &["--keep-data"])
+        .exits(0);
     let run = place.only_run();
     let judged = json(&run.join("verdict.json"));
     for check in ["election-safety", "vote-once", "commit-monotonic", "term-monotonic"] {

@@ -163,9 +163,9 @@ fn a_secret_that_a_run_would_show_is_refused() {
     for (value, options, said) in [
         ("s3-1", "", "fewer than 6 characters"),
         ("database", "", "has the same text"),
-        ("pl4nted-login", "--set login=pl4nted-login", "--set 'login={environment:LOGIN}'"),
+        ("pl4nted-login", " --set login=pl4nted-login", "--set 'login={environment:LOGIN}'"),
     ] {
-        let mut command = place.raftcheck(&format!("run suite.yaml {options}"));
+        let mut command = place.raftcheck(&format!("run suite.yaml{options}"));
         let refused = finish(command.env("LOGIN", value)).exits(64).complains(said);
         assert!(!format!("{}{}", refused.stdout, refused.stderr).contains(MARK), "{refused}");
     }

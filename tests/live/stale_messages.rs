@@ -57,7 +57,7 @@ fn one_majority_follows_another_without_a_gap() {
 fn steps_that_do_nothing_are_named() {
     let place = Place::new();
     let steps = "pause: { target: n2, for: 100ms }, after: restart, heal: partition";
-    let done = run_within(&place, "2s", steps, &[]).exits(0).prints("`heal: partition` ended nothing");
+    let done = run_within(&place, "2s", steps, &[]).exits(4).prints("`heal: partition` ended nothing");
     done.prints("the steps went on after a timeout in 1 wait for `restart`");
 }
 

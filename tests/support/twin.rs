@@ -95,6 +95,12 @@ impl Twin {
         self.set("bugs", bugs)
     }
 
+    /// The data of the nodes stays, even if the run passes.
+    pub(crate) fn keeping_data(mut self) -> Self {
+        self.settings.push("--keep-data".to_owned());
+        self
+    }
+
     fn set(mut self, setting: &str, value: &str) -> Self {
         self.settings.extend(["--set".to_owned(), format!("{setting}={value}")]);
         self

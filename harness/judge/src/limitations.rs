@@ -8,7 +8,7 @@ use rundir::{Limitation, LowDisk, RunRecord};
 
 const UNKNOWN_REACH: &str = "not checked: whether the disk faults reached all data of the nodes. That needs seccomp, and no RAFTCHECK_TRACER=off";
 const UNUSED_DISKS: &str = "the store acknowledged writes, but changed no data in `{data}`, so the disk faults had nothing to lose. \
-    If it keeps its data elsewhere, move that to `{data}`";
+    If it keeps its data elsewhere, move that to `{data}`. If it keeps it only in memory, write `keeps: nothing`";
 const UNTRACED_PROCESS: &str =
     "`crashes: violation` needs to trace every process, and one could not be traced";
 const STRIPPED_FILE: &str = "the stalls could reach only the exported functions";

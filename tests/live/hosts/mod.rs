@@ -77,7 +77,7 @@ fn runs_and_programs_may_lie_in_the_shared_memory_of_the_host() {
     fs::write(&script, format!("test ! -e {}; echo kept >$DATA/file", other.path().display())).unwrap();
     let project = scripted("", &[]);
     project.edit("store.yaml", "script.sh", &script.display().to_string());
-    finish(project.place.raftcheck("run s.yaml --out").arg(runs.path())).exits(0);
+    finish(project.place.raftcheck("run s.yaml --keep-data --out").arg(runs.path())).exits(0);
     assert_eq!(fs::read_to_string(runs.path().join("s/latest/nodes/n1/data/file")).unwrap(), "kept\n");
 }
 

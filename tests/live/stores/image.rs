@@ -123,7 +123,7 @@ quiesce: 30s
     );
     place.write("suite.yaml", suite);
     let _ = fs::remove_dir_all(place.out());
-    command(place, &["run", "suite.yaml", "--out", place.out().to_str().unwrap()])
+    command(place, &["run", "suite.yaml", "--keep-data", "--out", place.out().to_str().unwrap()])
 }
 
 #[test]

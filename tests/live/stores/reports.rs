@@ -81,7 +81,15 @@ fn faults_and_actions_stay_within_a_role() {
         "pause: { role: back, target: majority, for: 1s }",
         "partition: { shape: isolate-leader, for: 1s }",
     ];
-    let place = store.nodes(11).clients(1).suite("checks: [echoes]").faults(&steps).run().exits(0).place;
+    let place = store
+        .nodes(11)
+        .clients(1)
+        .suite("checks: [echoes]")
+        .faults(&steps)
+        .keeping_data()
+        .run()
+        .exits(0)
+        .place;
     let run = place.only_run();
     let ledger = std::fs::read_to_string(run.join("faults.jsonl")).unwrap();
     let lines = json_lines(&run.join("faults.jsonl"));

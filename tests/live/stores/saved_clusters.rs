@@ -20,7 +20,7 @@ fn place_with_saved_node(from: &str, audit_keys: u64) -> Place {
         format!("put: {{ key: {}, value: {}, timeout: 30s, expect: ok }}", key_name(key), value_of(key))
     };
     let puts = Vec::from_iter((0..audit_keys).map(put)).join(", ");
-    let earlier = twin(WORKLOAD).steps(&["wait: write", &puts]).run().exits(0);
+    let earlier = twin(WORKLOAD).steps(&["wait: write", &puts]).keeping_data().run().exits(0);
     let place =
         twin(WORKLOAD).suite(&format!("duration: 100ms\naudit: {{ within: 60s, from: {from} }}")).place();
     support::copy_run(&earlier.place.only_run().join("nodes/n1/data"), &place.path().join("saved/n1"));
@@ -83,7 +83,7 @@ fn a_run_from_earlier_files_knows_their_keys_and_is_replayed_without_them() {
 #[test]
 fn the_final_reads_at_each_node_do_not_see_the_keys_of_an_earlier_run() {
     let replicas = || twin(WORKLOAD).nodes(3);
-    let earlier = replicas().steps(&["wait: write"; 30]).run().exits(0);
+    let earlier = replicas().steps(&["wait: write"; 30]).keeping_data().run().exits(0);
     let place = replicas().suite("duration: 1s\naudit: { within: 60s, from: saved }").place();
     let saved = place.path().join("saved");
     for node in ["n1", "n2", "n3"] {

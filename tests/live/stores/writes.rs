@@ -39,8 +39,8 @@ fn filler_writes_bring_about_the_snapshot_that_a_follower_installs_wrongly() {
 }
 
 #[test]
-fn a_fill_that_does_not_finish_is_noted_and_is_no_evidence() {
-    let run = store().faults(&[SLOW_LINK, "fill: { writes: 1000000, within: 200ms }"]).run().exits(0);
+fn a_fill_that_does_not_finish_makes_the_run_vacuous() {
+    let run = store().faults(&[SLOW_LINK, "fill: { writes: 1000000, within: 200ms }"]).run().exits(4);
     assert_eq!(
         run.notes("the step `fill` was not carried out in full").judged["exercised"]["writes"],
         Value::Null
@@ -79,8 +79,8 @@ fn no_call_begins_in_a_pause_and_the_last_change_before_it_is_a_delete() {
 }
 
 #[test]
-fn a_burst_at_a_node_that_is_down_is_noted_and_is_no_evidence() {
+fn a_burst_at_a_node_that_is_down_makes_the_run_vacuous() {
     let steps = ["wait: leader", "kill: { target: actor, for: 1s }", "burst: { writes: 20 }", "wait: healed"];
-    let run = store().faults(&steps).run().exits(0).notes("0 acknowledged, 20 failed");
+    let run = store().faults(&steps).run().exits(4).notes("0 acknowledged, 20 failed");
     assert_eq!(run.judged["exercised"]["writes"], Value::Null);
 }

@@ -281,7 +281,8 @@ pub(crate) fn failing_calls(dir: &RunDir, exercised: &Exercised) -> Option<Strin
 
 /// Why the checks say too little for a pass, if they do.
 pub(crate) fn vacuity(plan: &Plan, dir: &RunDir, recorded: &RecordedRun, checks: &[Check]) -> Option<String> {
-    let is_about_locks = plan.demands.every_fault && plan.suite.script.is_none();
+    let suite = &plan.suite;
+    let is_about_locks = plan.demands.every_fault && suite.script.is_none() && suite.workload.also.is_empty();
     let idle = idle_named_check(plan, recorded, checks)
         .or_else(|| uncontended_locks(recorded, checks).filter(|_| is_about_locks));
     idle.filter(|_| !is_question(dir)).or_else(|| idle_history_checks(&plan.suite, recorded, checks))
