@@ -148,9 +148,7 @@ fn suite(
     script.into_iter().for_each(|script| workload.come_after(script));
     let finish = script.map_or(Finish::Heal, |script| script.finish);
     let checks = checks::read(&mut fields, scripted, finish, &system, &workload, vocabulary, out);
-    script
-        .into_iter()
-        .for_each(|script| checks::refuse_misfits(root, script, workload.entry, vocabulary, out));
+    script.inspect(|script| checks::refuse_misfits(root, script, workload.entry, vocabulary, out));
     let audit = audit::read(root, &mut fields, scripted, &system, &workload, &faults, out);
     let thresholds = thresholds::read(&mut fields, scripted, faults.given, vocabulary, out);
     let context = expect::ExpectContext {
@@ -165,8 +163,8 @@ fn suite(
     if let (Some(script), Some(expect)) = (script, &expect) {
         checks::warn_of_undecided(root, script, expect, vocabulary, out);
     }
-    let [stretch, needs_answered_retry] =
-        ["stretch", "needs-answered-retry"].map(|key| flag(&mut fields, key, out));
+    let stretch = flag(&mut fields, "stretch", out);
+    let needs_answered_retry = flag(&mut fields, "needs-answered-retry", out);
     finish_keys(fields, out);
 
     let draft = Draft {
