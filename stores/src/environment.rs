@@ -28,8 +28,8 @@ const OF_THE_SESSION: [&str; 16] = [
     "TZ",
     "USER",
 ];
-/// The beginnings of the variables of the locale, and of those that raftcheck itself reads.
-const PUBLIC_PREFIXES: [&str; 4] = ["LC_", "RAFTCHECK_", "RAFTKV_", "RUST_BACKTRACE"];
+/// The variables that the processes of raftcheck read inside the sandbox.
+const OF_RAFTCHECK: [&str; 4] = ["RAFTCHECK_LOG", "RAFTCHECK_TRACER", "RAFTKV_LOG", "RUST_BACKTRACE"];
 
 static REFERENCE: LazyLock<Regex> =
     LazyLock::new(|| Regex::new(r"\{environment:([A-Za-z0-9_]+)\}").expect("a valid pattern"));
@@ -60,7 +60,8 @@ pub fn private_variables() -> impl Iterator<Item = (String, String)> {
 pub fn is_public(name: &OsStr, value: &OsStr) -> bool {
     let name = name.to_string_lossy();
     OF_THE_SESSION.contains(&&*name)
-        || PUBLIC_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
+        || OF_RAFTCHECK.contains(&&*name)
+        || name.starts_with("LC_")
         || is_path(&value.to_string_lossy())
 }
 
@@ -81,9 +82,12 @@ mod tests {
         for variable in [("LC_ALL", "C"), ("KEY", "/dev/null"), ("CLASSPATH", ".:/nowhere:/dev/*:")] {
             assert!(is_public(variable), "{variable:?}");
         }
-        for variable in
-            [("MODE", "src"), ("KEY", "/9j4AAQSkZJRg=="), ("URL", "sqlite:///dev/null"), ("PIN", "")]
-        {
+        for variable in [
+            ("MODE", "src"),
+            ("KEY", "/9j4AAQSkZJRg=="),
+            ("URL", "sqlite:///dev/null"),
+            ("RAFTCHECK_PIN", ""),
+        ] {
             assert!(!is_public(variable), "{variable:?}");
         }
     }

@@ -79,8 +79,11 @@ pub(super) fn pool(recorded: &Recorded, common: &Common) -> Result<RunPool, Fail
 /// Prints a note if the new runs had another build than the recorded one. Before a run, the fingerprint would cost a start of the cluster.
 pub(super) fn note_changed_store(recorded: &Recorded, pool: &RunPool) {
     let Some(before) = recorded.fingerprint().filter(|_| !pool.is_interrupted()) else { return };
-    if StoreMatch::of(&before, &pool.runner.fingerprint(&recorded.plan.suite.system)) == StoreMatch::Different
-    {
+    let now = pool.runner.fingerprint(&recorded.plan.suite.system);
+    if StoreMatch::has_other_variables(&before, &now) {
+        note("note: a variable that the settings refer to had another value in the recorded run");
+    }
+    if StoreMatch::of(&before, &now) == StoreMatch::Different {
         note(
             "note: the store has changed since the recorded run, so this result is about another build or other settings",
         );

@@ -120,7 +120,8 @@ async fn converse<T: From<GuestEvent>>(
         let ok = answer.is_ok();
         let mut reply = answer.unwrap_or_else(|error| json!({ "error": error }));
         reply["ok"] = ok.into();
-        stream.write_all(format!("{reply}\n").as_bytes()).await?;
+        let line = format!("{reply}\n");
+        stream.write_all(stores::secrets::of_process().mask_json(&line).as_bytes()).await?;
         if is_cut {
             return Ok(());
         }
