@@ -66,6 +66,12 @@ impl RecordedExercise {
         }
     }
 
+    /// The lowest balance of a bank, if it is negative. No check judges that, because a history does not say whether overdrafts are allowed.
+    pub fn overdraft(self, recording: &Recording) -> Option<i64> {
+        let Self::Bank { .. } = self else { return None };
+        total_balance::lowest_recorded(recording).filter(|balance| *balance < 0)
+    }
+
     /// Judges a recording of this workload. A history does not mark its final polls, so the end of our own logs is not judged.
     pub fn judge(self, recording: &Recording, budget: &Budget<'_>) -> Verdict {
         let settings = [("tail", "may-lag"), ("start", "exact")];

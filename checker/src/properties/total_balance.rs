@@ -5,9 +5,9 @@
 
 use rustc_hash::FxHashMap;
 
-use super::by_key::{answer, items, judge_keys, undecided, violated};
+use super::by_key::{answer, items, judge_keys, precedes, undecided, violated};
 use super::{Applies, Harm, PropertyInput, PropertyKind, Run};
-use crate::history::Value;
+use crate::history::{Operation, Recording, Value};
 use crate::params::Params;
 use crate::verdict::{Budget, Summary, Verdict};
 
@@ -50,7 +50,7 @@ fn judge(run: &Run<'_>, _: &Params, budget: &Budget<'_>) -> Verdict {
 /// Judges a history of Jepsen. Without a `total`, the proof is two reads with different ones, and the more common one counts as right.
 pub(super) fn judge_recorded(run: &Run<'_>, total: Option<i64>, budget: &Budget<'_>) -> Verdict {
     judge_keys(run, budget, "reads of all balances", &|operations| {
-        let (mut reads, mut unreadable) = (Vec::new(), None);
+        let (mut reads, mut unreadable, mut first_full) = (Vec::new(), None, None);
         let mut counts: FxHashMap<i128, usize> = FxHashMap::default();
         for read in operations.iter().filter(|call| call.op.name() == "read") {
             let Some(answer) = answer(read) else { continue };
@@ -58,10 +58,15 @@ pub(super) fn judge_recorded(run: &Run<'_>, total: Option<i64>, budget: &Budget<
                 unreadable.get_or_insert(answer);
                 continue;
             };
-            // A read that finds no account has come before the accounts were made.
             if balances.is_empty() {
+                // Only a read that has found the accounts proves that they were made before this one began.
+                if first_full.is_some_and(|full| precedes(full, read)) {
+                    reads.push((read, 0));
+                }
                 continue;
             }
+            let end = |read: &Operation<'_>| read.acknowledged().map(|end| end.index);
+            first_full = first_full.filter(|full| end(full) < end(read)).or(Some(read));
             let sum: i128 = balances.into_iter().map(i128::from).sum();
             *counts.entry(sum).or_default() += 1;
             reads.push((read, sum));
@@ -73,7 +78,7 @@ pub(super) fn judge_recorded(run: &Run<'_>, total: Option<i64>, budget: &Budget<
             }
             (None, _, count) => Ok(count as u64),
         };
-        let Some(&(usual, common)) = reads.iter().rev().max_by_key(|(_, sum)| counts[sum]) else {
+        let Some(&(usual, common)) = reads.iter().rev().max_by_key(|(_, sum)| counts.get(sum)) else {
             return without_violation();
         };
         let right = total.map_or(common, i128::from);
@@ -91,6 +96,12 @@ pub(super) fn judge_recorded(run: &Run<'_>, total: Option<i64>, budget: &Budget<
             )),
         }
     })
+}
+
+/// The lowest balance that a read of a history of Jepsen shows.
+pub(super) fn lowest_recorded(recording: &Recording) -> Option<i64> {
+    let reads = recording.operations().filter(|call| call.op.name() == "read");
+    reads.filter_map(|read| recorded_balances(answer(&read)?)).flatten().min()
 }
 
 fn balances(answer: &Value) -> Option<Vec<i64>> {

@@ -41,6 +41,9 @@ pub(super) fn check(
     let mut remarks = show::remarks(recorded.cut_off, recorded.times_back);
     remarks.extend(cost.limits.advice(&verdict));
     remarks.extend(left_out(exercise, options));
+    remarks.extend(exercise.overdraft(&recorded.recording).map(|balance| {
+        format!("a read shows the balance {balance}. Negative balances are not judged, because a history does not say whether accounts may be overdrawn")
+    }));
     let mut human = format!(
         "{}: workload {} (detected)\n{}: {} ok, {} failed, {} unknown; judged in {:.3} s\n{}",
         show::style().bold(&visible(name)),

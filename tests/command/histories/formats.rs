@@ -283,6 +283,28 @@ fn the_reads_of_a_bank_have_one_total() {
     judge("h.edn", &history(&["nil", "nil"]), &[]).exits(INCONCLUSIVE);
     judge("h.edn", &history(&["[55 45]", "[55 45]", "[54.5 45]"]), &[]).exits(INCONCLUSIVE);
     judge("h.edn", &history(&["[55 45]", "[55 40]", "[54.5 45]"]), &[]).exits(VIOLATED);
+    judge("h.edn", &history(&["[55 45]", "[107 -7]"]), &[]).exits(HOLDS).prints("the balance -7. Negative");
+    for empty in ["{}", "[]", "nil"] {
+        judge("h.edn", &history(&[empty, "[55 45]", "[55 45]"]), &[]).exits(HOLDS);
+        let emptied = history(&["[55 45]", empty, empty]);
+        judge("h.edn", &emptied, &[]).exits(VIOLATED).prints("100 in one read and to 0 in another");
+        judge("h.edn", &emptied, &["--initial", "100"]).exits(VIOLATED).prints("add up to 0");
+    }
+}
+
+#[test]
+fn a_read_beside_the_first_one_that_finds_the_accounts_may_find_none() {
+    let line = |process: u8, kind: &str, value: &str| {
+        format!(r#"{{"process": {process}, "type": "{kind}", "f": "read", "value": {value}}}"#) + "\n"
+    };
+    let transfer = (line(3, "invoke", "{}") + &line(3, "ok", "{}")).replace("read", "transfer");
+    let [slow, quick, empty] = [(0, "[9, 1]"), (1, "[9, 1]"), (2, "{}")]
+        .map(|(process, value)| [line(process, "invoke", "null"), line(process, "ok", value)]);
+    let history = |lines: [&String; 6]| String::from_iter(lines.map(String::as_str)) + &transfer;
+    let beside = history([&slow[0], &quick[0], &empty[0], &quick[1], &slow[1], &empty[1]]);
+    judge("h.json", &beside, &[]).exits(HOLDS);
+    let after = history([&slow[0], &quick[0], &quick[1], &empty[0], &empty[1], &slow[1]]);
+    judge("h.json", &after, &[]).exits(VIOLATED);
 }
 
 #[test]
