@@ -21,7 +21,18 @@ const TROUBLE: &str = concat!(
 /// The first lines of the reports of sanitizers. A leak is only a note, and so is a warning about the sanitizer's own setup.
 const SANITIZER: &str = concat!(
     r"ERROR: (Address|HWAddress|Memory|Thread|UndefinedBehavior)Sanitizer: |WARNING: MemorySanitizer: use-of",
-    r"|WARNING: ThreadSanitizer: (data race|heap-use-after-free)|^WARNING: DATA RACE|\.\w+:\d+:\d+: runtime error: "
+    r"|WARNING: ThreadSanitizer: (data race|race on |heap-use-after-free)|^WARNING: DATA RACE|ERROR: TypeSanitizer: type-aliasing",
+    // Undefined behaviour, at a line and a column. A time of day is no such place, and the headers of C++ have no extension.
+    r"|(\.\w+|[A-Za-z_>]):\d+:\d+: runtime error: ",
+    // Any other place could be that of a logger or an interpreter, so it must begin the line, and the words must be the sanitizer's.
+    r"|^(\S*(\.\w+|[A-Za-z_>])(:\d+|\(\d+(,\d+)?\))|\S+\.\w+|<unknown>|\S*0x[0-9a-f]+\)?): runtime error: (",
+    r"(un)?signed integer overflow: |(negation|division|left shift) of |division by zero$|shift exponent |index \S+ out of bounds for type ",
+    r"|(load of|store to|reference binding to|member access within|(member|constructor) call on|(up|down)?cast (of|to virtual base of)) ",
+    r"|null pointer (passed as|returned from) |applying (non-)?zero offset |(addition|subtraction) of unsigned offset |pointer index expression ",
+    r"|execution reached |variable length array bound |\S+ is outside the range of representable |passing zero to |assumption of \d+ byte ",
+    r"|implicit conversion from type |call to function .* through pointer |control flow integrity check |dynamic operation on )",
+    // The minimal runtime of Clang.
+    r"|^ubsan: [a-z]+(-[a-z]+)+( by 0x\w+)?$"
 );
 
 macro_rules! log_events {

@@ -165,6 +165,15 @@ fn only_the_errors_of_sanitizers_are_forbidden() {
         "WARNING: ThreadSanitizer: data race (pid=12)",
         "WARNING: DATA RACE",
         "src/log.c:9:13: runtime error: signed integer overflow",
+        "/usr/include/c++/12/array:61:36: runtime error: a kind that a later release adds",
+        "kv | <stdin>:2:7: runtime error: division by zero",
+        "/usr/include/c++/12/bitset:61: runtime error: shift exponent 70 is too large for 64-bit type 'long'",
+        "log.c(9,13): runtime error: load of null pointer of type 'int'",
+        "<unknown>: runtime error: execution reached an unreachable program point",
+        "(/srv/kv+0x11f3): runtime error: member call on null pointer of type 'struct Log'",
+        "0x55d0c2a3: runtime error: store to misaligned address 0x1 for type 'int'",
+        "ubsan: add-overflow by 0x000055d0c2a3",
+        "WARNING: ThreadSanitizer: race on external object (pid=12)",
     ] {
         assert_eq!(reader.read(error.as_bytes()), [LineMatch::Sanitizer], "{error}");
     }
@@ -173,6 +182,10 @@ fn only_the_errors_of_sanitizers_are_forbidden() {
         "==7==WARNING: AddressSanitizer failed to allocate 0x10000000000 bytes",
         "WARNING: ThreadSanitizer: memory layout is incompatible, possibly due to high-entropy ASLR.",
         "http: panic serving 10.77.0.1:40: runtime error: index out of range",
+        "api.go:31: runtime error: index out of range [3] with length 2",
+        "2031/04/05 06:07:08: runtime error: integer divide by zero",
+        "2031-04-05T06:07:08: runtime error: invalid memory address or nil pointer dereference",
+        "query: runtime error: division by zero",
     ] {
         assert_eq!(reader.read(note.as_bytes()), [LineMatch::Note], "{note}");
     }
