@@ -25,16 +25,25 @@ environment:
   ETCD_ELECTION_TIMEOUT: "{election-ms}"
   ETCD_STRICT_RECONFIG_CHECK: "{strict-reconfig-check}"
   ETCD_SNAPSHOT_COUNT: "{snapshot-count}"
-  ETCD_EXPERIMENTAL_INITIAL_CORRUPT_CHECK: "{initial-corrupt-check}"
-  ETCD_EXPERIMENTAL_CORRUPT_CHECK_TIME: "{corrupt-check-time}"
   ETCD_INITIAL_CLUSTER: "{members}"
   ETCD_LISTEN_PEER_URLS: http://{address}:2380
   ETCD_INITIAL_ADVERTISE_PEER_URLS: http://{name}:2380
   ETCD_LISTEN_CLIENT_URLS: http://{address}:2379
   ETCD_ADVERTISE_CLIENT_URLS: http://{address}:2379
 start:
-  again: "{program}"
-  join: "{program} --initial-cluster-state existing"
+  again:
+    - sh
+    - -c
+    # Version 3.6 has renamed the checks for corruption. They are flags, because etcd only warns of a variable that it does not know.
+    - &start |
+      if [ "{initial-corrupt-check}" = true ] || [ "{corrupt-check-time}" != 0s ]; then
+        case $("{program}" --version) in
+          *"etcd Version: 3."[45].*) set -- "$@" --experimental-initial-corrupt-check={initial-corrupt-check} --experimental-corrupt-check-time={corrupt-check-time} ;;
+          *) set -- "$@" --feature-gates=InitialCorruptCheck={initial-corrupt-check} --corrupt-check-time={corrupt-check-time} ;;
+        esac
+      fi
+      exec "{program}" "$@"
+  join: [sh, -c, *start, sh, --initial-cluster-state, existing]
 # Nodes that start at the same moment miss each other, and wait for seconds.
 start-interval: 60ms
 
