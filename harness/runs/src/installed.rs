@@ -114,6 +114,7 @@ impl Runner {
         }
         // The build may have written them.
         used.images().iter().try_for_each(|file| unpack_image(file))?;
+        used.require_stop_signals().map_err(ProbeError::Mistake)?;
         let known = system.probe()?;
         let reported = system.host_command(Purpose::Version)?.map(|command| self.ask_version(used, &command));
         Ok(reported.transpose()?.flatten().unwrap_or(known))

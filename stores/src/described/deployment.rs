@@ -117,8 +117,12 @@ impl Description {
         self.role_of(node).map_or("", |role| &role.name)
     }
 
-    /// The name and the file of the image of each kind of node, with these settings.
-    pub fn image_files(&self, chosen: &[(String, String)]) -> Vec<(String, PathBuf)> {
+    /// The name and the file of the image of each wanted kind of node, with these settings.
+    pub fn image_files(
+        &self,
+        chosen: &[(String, String)],
+        is_wanted: fn(&Self) -> bool,
+    ) -> Vec<(String, PathBuf)> {
         let defaults = self
             .settings
             .iter()
@@ -128,7 +132,11 @@ impl Description {
             .map(|(name, value)| (name, crate::environment::expand(&value).into_owned()))
             .collect();
         let folder = [("folder".to_owned(), self.folder.display().to_string())].into();
-        let names = self.parts().flat_map(|part| &part.image).map(|image| image.name(&values));
+        let names = self
+            .parts()
+            .filter(|part| is_wanted(part))
+            .flat_map(|part| &part.image)
+            .map(|image| image.name(&values));
         names.map(|name| (name.clone(), self.folder.join(fill(&name, &folder, Escaping::Plain)))).collect()
     }
 
