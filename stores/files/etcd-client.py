@@ -22,6 +22,8 @@ TIMEOUT: float = START["timeout_ms"] / 1000
 NODES = list(START["nodes"])
 # These statuses reject the request itself. 408 also stands for a request that was cancelled half-way.
 REJECTIONS = (400, 401, 403, 404, 405)
+# A list is stored as this byte and its JSON. No text begins with it, because it is not in UTF-8.
+LIST = b"\xff"
 
 
 class NoEffect(Exception):
@@ -85,7 +87,8 @@ def reason(body: bytes) -> str:
 
 
 def encoded(value: object) -> str:
-    return base64.b64encode(str(value).encode()).decode()
+    stored = LIST + json.dumps(value).encode() if isinstance(value, list) else str(value).encode()
+    return base64.b64encode(stored).decode()
 
 
 def decoded(pair: Json) -> str:
@@ -97,14 +100,11 @@ def path(kind: str, call: Json, rest: str = "") -> str:
 
 
 def content(pairs: list[Json]) -> object:
-    """The register or the list that a range has found. A list is stored as JSON."""
+    """The register or the list that a range has found."""
     if not pairs:
         return None
-    text = decoded(pairs[0])
-    try:
-        return json.loads(text) if text.startswith("[") else text
-    except ValueError:
-        return text
+    stored = base64.b64decode(pairs[0].get("value", ""))
+    return json.loads(stored[1:]) if stored.startswith(LIST) else stored.decode()
 
 
 def find(**request: object) -> list[Json]:
@@ -137,7 +137,7 @@ def append(call: Json) -> Json:
         if not isinstance(elements, list):
             raise NoEffect(f"the value of {call['key']} is no list")
         revision = found[0]["mod_revision"] if found else "0"
-        found = put_if(key, json.dumps([*elements, str(call["value"])]), {"target": "MOD", "mod_revision": revision})
+        found = put_if(key, [*elements, str(call["value"])], {"target": "MOD", "mod_revision": revision})
     return {"ok": None}
 
 

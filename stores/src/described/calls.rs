@@ -5,6 +5,7 @@
 
 mod pages;
 mod transaction;
+mod written_texts;
 
 use std::cmp::Ordering;
 use std::net::{IpAddr, SocketAddr};
@@ -26,7 +27,7 @@ use super::store_answer::{Body, Caveat, StoreAnswer};
 use super::tls::Tls;
 use super::watch::{Watch, Watches};
 use super::wire::{Session, Wire};
-use super::{CallStep, CallTemplate, Description, RequestTemplate, Transport, steps};
+use super::{CallStep, CallTemplate, Description, LOCAL_READ, RequestTemplate, Transport, steps};
 use crate::client::{Client, Completion, RequestNumber, unclear};
 use crate::drivers::http::HttpError;
 use crate::drivers::route::Route;
@@ -108,6 +109,7 @@ impl TemplateClient {
 
     async fn perform(&self, op: &Op, number: Option<RequestNumber>) -> Completion {
         self.request.begin(op.name(), number);
+        written_texts::record(op);
         let deadline = Instant::now() + self.op_timeout;
         let mut call_route =
             if self.reads_at_home(op) { self.route.detour_from_home() } else { self.route.call_route() };
@@ -473,6 +475,13 @@ pub(super) fn meaning(step: &CallStep, answer: &StoreAnswer, values: &Placeholde
 fn meant(step: &CallStep, answer: &StoreAnswer, op: &Op, values: &PlaceholderValues) -> Ending {
     let reply = |value| answers::reply(op, value).map_or_else(Ending::Unclear, Ending::Reply);
     match meaning(step, answer, values) {
+        Meaning::Ok if let Some(text) = as_written(step, answer, op) => match text {
+            "null" if step.meanings.missing.is_empty() => Ending::Refused(
+                "`null` may be the text that was written, or an absent key: give `read` a `missing`"
+                    .to_owned(),
+            ),
+            _ => Ending::Reply(Reply::Value(Value::Text(text.into()))),
+        },
         Meaning::Ok if answers::has_value(op) => match found(step, answer, values) {
             // The empty value is an empty body, or a field that the store leaves out.
             None | Some(Value::Nil) if padding::holds_empty_value(op.key()) => reply(Value::Text("".into())),
@@ -499,6 +508,14 @@ fn meant(step: &CallStep, answer: &StoreAnswer, op: &Op, values: &PlaceholderVal
     }
 }
 
+/// The whole answer to a read, if a client has written that very text to its key.
+fn as_written<'a>(step: &CallStep, answer: &'a StoreAnswer, op: &Op) -> Option<&'a str> {
+    let is_whole = answer.json.is_none() && step.value.is_empty() && !step.base64;
+    let is_read = is_whole && matches!(op.name(), "read" | LOCAL_READ);
+    let texts = [answer.text.as_str(), without_line_break(&answer.text)];
+    texts.into_iter().find(|text| is_read && written_texts::contains(op.key(), text))
+}
+
 /// The value in an answer; `None` if it has no such part.
 pub(super) fn found(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderValues) -> Option<Value> {
     let pointer = fill(&step.value, values, Escaping::Pointer);
@@ -506,8 +523,7 @@ pub(super) fn found(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderV
         let part = if pointer.is_empty() { answer.text.trim().into() } else { answer.part(&pointer)? };
         return decoded(&part);
     }
-    // Many servers end what they say with a line break.
-    let text = answer.text.trim_end_matches(['\r', '\n']);
+    let text = without_line_break(&answer.text);
     match answer.part(&pointer) {
         // Clients write no objects, so the file has not said where in it the value is.
         Some(json) if has_an_object(&json) => None,
@@ -516,6 +532,11 @@ pub(super) fn found(step: &CallStep, answer: &StoreAnswer, values: &PlaceholderV
         None if text.is_empty() => Some(Value::Nil),
         None => Some(values::value(text)),
     }
+}
+
+/// Many servers end what they say with a line break.
+fn without_line_break(text: &str) -> &str {
+    text.trim_end_matches(['\r', '\n'])
 }
 
 /// A value in base64, or a list of such values.

@@ -30,8 +30,8 @@ fn empty() -> Act {
 }
 
 fn lost_txn() -> Act {
-    // The list ["1"], in base64.
-    let kv = json!({ "key": "bA==", "mod_revision": "5", "value": "WyIxIl0=" });
+    // The mark of a list and ["1"], in base64.
+    let kv = json!({ "key": "bA==", "mod_revision": "5", "value": "/1siMSJd" });
     ok(json!({ "header": {}, "responses": [{ "response_range": { "kvs": [kv] } }] }))
 }
 
@@ -90,8 +90,8 @@ async fn an_append_tries_again_only_after_a_lost_comparison() {
     assert_eq!(requests.len(), 3);
     assert!(requests[1].1.contains("\"mod_revision\": \"0\""), "{}", requests[1].1);
     assert!(requests[2].1.contains("\"mod_revision\": \"5\""), "{}", requests[2].1);
-    // ["1", "2"] in base64.
-    assert!(requests[2].1.contains("WyIxIiwgIjIiXQ=="), "{}", requests[2].1);
+    // The mark of a list and ["1", "2"], in base64.
+    assert!(requests[2].1.contains("/1siMSIsICIyIl0="), "{}", requests[2].1);
 }
 
 #[tokio::test]
@@ -126,4 +126,11 @@ async fn a_cas_from_a_value_compares_that_value() {
     assert_eq!(call(&servers, &cas).await, Outcome::Ok(Reply::Done));
     // 1 in base64.
     assert!(servers.requests()[0].1.contains(r#""target": "VALUE", "value": "MQ==""#));
+}
+
+#[tokio::test]
+async fn a_text_that_looks_like_a_list_stays_a_text() {
+    // [3] in base64.
+    let servers = serve(&[Some(vec![ok(json!({ "header": {}, "kvs": [{ "value": "WzNd" }] }))])]).await;
+    assert_eq!(call(&servers, &read()).await, Outcome::Ok(Reply::Value(Value::Text("[3]".into()))));
 }

@@ -395,3 +395,24 @@ async fn a_watch_goes_on_with_its_stream_and_repairs_nothing() {
     );
     assert_eq!(client.perform(&watch(5), None).await.outcome, nothing);
 }
+
+#[test]
+fn a_body_that_was_written_as_a_text_is_not_read_as_json() {
+    let key = Key::new("with texts");
+    let read = |step: &CallStep, body: &str| {
+        let answer = StoreAnswer { good: true, text: body.to_owned(), ..StoreAnswer::default() };
+        match meant(step, &answer, &Op::Read { key: key.clone() }, &[].into()) {
+            Ending::Reply(Reply::Value(value)) => Some(value),
+            _ => None,
+        }
+    };
+    let mut step = http("GET");
+    assert_eq!(read(&step, "[3]"), Some(Value::List(vec![Value::Int(3)])));
+    for text in ["[3]", "2.0", " 4", "{}", "line\n", "null"] {
+        written_texts::record(&Op::Write { key: key.clone(), value: Value::Text(text.into()) });
+        assert_eq!(read(&step, text), (text != "null").then(|| Value::Text(text.into())));
+    }
+    assert_eq!(read(&step, "2"), Some(Value::Int(2)));
+    step.meanings.missing.push(code("404"));
+    assert_eq!(read(&step, "null\n"), Some(Value::Text("null".into())));
+}

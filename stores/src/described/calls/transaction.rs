@@ -17,7 +17,9 @@ use super::super::sql::errors::{Commit, ErrorClass};
 use super::super::sql::statements::{can_be_element, default_call, list_in};
 use super::super::sql::{Connection, Database, LoginError, Pool, Response};
 use super::super::{CallTemplate, DIGEST, ISOLATION_LEVEL, LOCAL_READ, Transport, steps};
-use super::{Ending, TemplateClient, before_the_change, fill_own, lets_go_on, meant, said, take};
+use super::{
+    Ending, TemplateClient, before_the_change, fill_own, lets_go_on, meant, said, take, written_texts,
+};
 use crate::obstacle::NO_ANSWER_IN_TIME;
 
 /// Why a transaction does not get to its `COMMIT`.
@@ -190,17 +192,10 @@ impl TemplateClient {
     ) -> Result<Reply, Stop> {
         let refused = |why| Stop::Ended(Ending::Refused(why));
         let mut values = self.placeholders(op);
-        let keys_of_texts = &transaction.database.keys_of_texts;
-        match op {
-            Op::Write { value, .. } | Op::Cas { new: value, .. } if list_in(value.clone()) != *value => {
-                keys_of_texts.lock().insert(op.key().clone());
-            }
-            Op::Append { value: Value::Text(text), .. } if !can_be_element(text) => {
-                return Err(refused(
-                    "a list in SQL cannot keep a comma, or spaces and quotes around an element".to_owned(),
-                ));
-            }
-            _ => {}
+        if matches!(op, Op::Append { value: Value::Text(text), .. } if !can_be_element(text)) {
+            return Err(refused(
+                "a list in SQL cannot keep a comma, or spaces and quotes around an element".to_owned(),
+            ));
         }
         let deciding = steps::deciding(&call.steps);
         let mut reply = Reply::Done;
@@ -218,7 +213,8 @@ impl TemplateClient {
                 },
                 Ordering::Equal => match meant(step, &answer, op, &values) {
                     Ending::Reply(Reply::Value(value)) if matches!(op.name(), "read" | LOCAL_READ) => {
-                        let is_text = keys_of_texts.lock().contains(op.key());
+                        let is_text =
+                            matches!(&value, Value::Text(text) if written_texts::contains(op.key(), text));
                         reply = Reply::Value(if is_text { value } else { list_in(value) });
                     }
                     Ending::Reply(mismatch @ Reply::Mismatch(_)) => return Ok(mismatch),

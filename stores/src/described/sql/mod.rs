@@ -20,11 +20,7 @@ mod postgres;
 mod quoting;
 pub mod statements;
 
-use std::collections::HashSet;
-
-use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
-use vocabulary::Key;
 use vocabulary::sql::{Level, Reads};
 
 use super::fill::{Escaping, PlaceholderValues, fill};
@@ -74,8 +70,6 @@ pub(super) struct Database {
     pub(super) each_transaction: Vec<String>,
     failed: Vec<Pattern>,
     settings: PlaceholderValues,
-    /// The keys to which any client has written a text that looks like a list. A read does not say which of the two it expects.
-    pub(super) keys_of_texts: Mutex<HashSet<Key>>,
 }
 
 impl Database {
@@ -110,7 +104,6 @@ impl Database {
             each_transaction: statements(&client.each_transaction),
             failed: client.failed.clone(),
             settings: settings.clone(),
-            keys_of_texts: Mutex::default(),
         })
     }
 
