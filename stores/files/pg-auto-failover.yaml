@@ -5,10 +5,11 @@
 # unless `reads: plain`.
 name: pg-auto-failover
 about: PostgreSQL with pg_auto_failover and its monitor, behind HAProxy
-install: apt-get install -y postgresql pg-auto-failover-cli postgresql-15-auto-failover haproxy
+# The extension has one package for each version of PostgreSQL.
+install: apt-get install -y postgresql haproxy pg-auto-failover-cli postgresql-$(apt-cache depends postgresql | grep -om1 '[0-9][0-9]*')-auto-failover
 version: "{postgres}/postgres --version"
 settings:
-  postgres: { newest: /usr/lib/postgresql/*/bin, has: postgres }
+  postgres: { newest: /usr/lib/postgresql/*/bin, has: ../lib/pgautofailover.so }
   synchronous: ["on", "off"]
   reads: [write, plain]
   level: [serializable, repeatable-read, read-committed]
@@ -66,6 +67,9 @@ roles:
     # The health check logs in as `app`. Only a primary answers with the parameter in_hot_standby=off.
     files:
       haproxy.cfg: |
+        # Without a limit, HAProxy sizes its tables by the hard limit on descriptors, which is about 10^9 in some containers.
+        global
+          maxconn 400
         listen primary
           bind {address}:5432
           timeout connect 1s
