@@ -23,7 +23,7 @@ mod testing;
 mod values;
 mod write_once;
 
-pub use kinds::{WorkloadKind, find, registry};
+pub use kinds::{AfterRestore, WorkloadKind, find, registry};
 pub use mixed::{Mixed, further_kinds, judged_by, owner, takes_further_kinds};
 pub use own_keys::OWN_KEYS;
 pub use step::{Context, Step, Workload, is_write};

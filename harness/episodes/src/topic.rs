@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use stores::facts::{Addressing, Keeps};
 use suite::FaultPlan;
+use workloads::AfterRestore;
 
 use super::episode::{Draft, Guide};
 use super::grown::is_audited;
@@ -138,8 +139,8 @@ static OTHERS: [EpisodeTopic; 13] = [
     // A backup is taken, perhaps under a fault, and restored on empty nodes.
     EpisodeTopic {
         id: "backups",
-        turns: |subject| 4 * u32::from(subject.suite().system.facts().restore.is_some()),
-        workload: |subject, number| with_lasting_writes(subject).into_iter().cycle().nth(number),
+        turns: |subject| 4 * u32::from(!for_restores(subject).is_empty()),
+        workload: |subject, number| for_restores(subject).into_iter().cycle().nth(number),
         plan: |draft, _, options| draft.of_backup(&options.topics),
         ..USUAL
     },
@@ -201,10 +202,14 @@ fn with_ids(subject: &Subject) -> Vec<&str> {
     kinds
 }
 
-/// The workloads whose clients can go on after a restore has taken writes back.
-fn with_lasting_writes(subject: &Subject) -> Vec<&str> {
+/// Those workloads of a store that show the most of a restore. Empty if it has no backups, or if no workload can be judged across one.
+fn for_restores(subject: &Subject) -> Vec<&str> {
     let mut kinds = subject.workload_kinds();
-    kinds.retain(|kind| ["register", "append", "set", "txn", "bank"].contains(kind));
+    let worth = |kind: &str| workloads::find(kind).map(|kind| kind.after_restore);
+    let best = kinds.iter().filter_map(|kind| worth(kind)).min();
+    let can_restore =
+        subject.suite().system.facts().restore.is_some() && !matches!(best, Some(AfterRestore::Invalid(_)));
+    kinds.retain(|kind| can_restore && worth(kind) == best);
     kinds
 }
 
@@ -308,7 +313,9 @@ mod tests {
     }
 
     fn drawn(subject: &Subject, topic: &str, seed: u64) -> Suite {
-        let guide = Guide { topic: Some(EpisodeTopic::named(topic)), cycles: 30, ..Guide::default() };
+        let topic = EpisodeTopic::named(topic);
+        let workload = (topic.workload)(subject, seed as usize).map(str::to_owned);
+        let guide = Guide { topic: Some(topic), workload, cycles: 30, ..Guide::default() };
         episode::draw(subject, seed, &guide, &SearchOptions::TUNED).unwrap().unwrap().suite
     }
 
@@ -370,6 +377,17 @@ mod tests {
             assert_eq!(of_backups("backups", seed), ["backup", "restore-backup"]);
             assert_eq!(of_backups("patterns", seed), [""; 0]);
         }
+    }
+
+    #[test]
+    fn a_backup_is_restored_only_under_workloads_that_can_be_judged_across_it() {
+        let mut etcd = subject("etcd-gateway");
+        assert_eq!(for_restores(&etcd), ["register", "set"]);
+        etcd.bases.retain(|base| ["watch", "lease"].contains(&base.workload.kind.as_str()));
+        assert_eq!(for_restores(&etcd), ["lease"]);
+        etcd.bases.retain(|base| base.workload.kind == "watch");
+        assert_eq!((EpisodeTopic::named("backups").turns)(&etcd), 0);
+        assert!(for_restores(&subject("postgres")).contains(&"transactions"));
     }
 
     #[test]

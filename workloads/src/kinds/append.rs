@@ -20,7 +20,7 @@
 use vocabulary::params::{Params, Setting, SettingType};
 use vocabulary::{Op, Outcome, ProcessId, Reply};
 
-use super::WorkloadKind;
+use super::{AfterRestore, WorkloadKind};
 use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::settings;
@@ -56,6 +56,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
         "exactly-once",
     ],
     optional_checks: &["converges", "read-after-write"],
+    after_restore: AfterRestore::ShowsDamage,
     build,
 };
 

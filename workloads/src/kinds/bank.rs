@@ -10,7 +10,7 @@
 use vocabulary::params::{Params, Setting, SettingType};
 use vocabulary::{Op, Outcome, ProcessId, Value, sql};
 
-use super::{WorkloadKind, call};
+use super::{AfterRestore, WorkloadKind, call};
 use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::settings;
@@ -40,6 +40,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     model: "bank",
     checks: &["total-balance"],
     optional_checks: &[],
+    after_restore: AfterRestore::ShowsDamage,
     build,
 };
 

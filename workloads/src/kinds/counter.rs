@@ -10,7 +10,7 @@
 use vocabulary::params::{Params, Setting, SettingType};
 use vocabulary::{Op, Outcome, ProcessId, Reply, Value};
 
-use super::{WorkloadKind, call};
+use super::{AfterRestore, WorkloadKind, call};
 use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::settings;
@@ -37,6 +37,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     model: "counter",
     checks: &["linearizable"],
     optional_checks: &["converges", "lost-commits", "read-after-write"],
+    after_restore: AfterRestore::ShowsLittle,
     build,
 };
 

@@ -9,7 +9,7 @@
 use vocabulary::params::Params;
 use vocabulary::{Op, Outcome, ProcessId, Value};
 
-use super::{WorkloadKind, call};
+use super::{AfterRestore, WorkloadKind, call};
 use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::settings;
@@ -26,6 +26,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     model: "echo",
     checks: &["echoes"],
     optional_checks: &[],
+    after_restore: AfterRestore::ShowsLittle,
     build,
 };
 

@@ -15,7 +15,7 @@ use vocabulary::lease::{self, GRANT, Lease, RENEW};
 use vocabulary::params::{Param, Params, Setting, SettingType};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
-use super::WorkloadKind;
+use super::{AfterRestore, WorkloadKind};
 use crate::draw::{Draws, FunctionMix};
 use crate::settings;
 use crate::step::{Context, Step, Workload};
@@ -48,6 +48,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     model: "lease",
     checks: &["lease-expiry"],
     optional_checks: &[],
+    after_restore: AfterRestore::ShowsLittle,
     build,
 };
 

@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, VecDeque};
 use vocabulary::params::{Params, Setting, SettingType};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
-use super::{WorkloadKind, call};
+use super::{AfterRestore, WorkloadKind, call};
 use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::settings;
@@ -47,6 +47,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     model: "fenced-lock",
     checks: &["mutual-exclusion"],
     optional_checks: &[],
+    after_restore: AfterRestore::ShowsLittle,
     build,
 };
 

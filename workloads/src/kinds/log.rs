@@ -14,7 +14,7 @@ use std::collections::BTreeMap;
 use vocabulary::params::{Params, Setting, SettingType};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
-use super::{WorkloadKind, call};
+use super::{AfterRestore, WorkloadKind, call};
 use crate::draw::{Draw, Draws};
 use crate::keys::KeyPool;
 use crate::settings;
@@ -42,6 +42,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     model: "log",
     checks: &["log-order"],
     optional_checks: &[],
+    after_restore: AfterRestore::Invalid("a restored store reuses offsets that a client may still hold"),
     build,
 };
 

@@ -46,8 +46,20 @@ pub struct WorkloadKind {
     pub checks: &'static [&'static str],
     /// The checks that also fit the workload, but are made only if the suite or the store asks for them.
     pub optional_checks: &'static [&'static str],
+    pub after_restore: AfterRestore,
     /// Builds the workload for a number of clients.
     pub build: WorkloadBuilder,
+}
+
+/// What the checks of a workload are worth once the restore of a backup has taken updates back, whose outcomes then count as unknown.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum AfterRestore {
+    /// They show what the backup has lost or torn.
+    ShowsDamage,
+    /// They accuse no correct store, but the unknown outcomes can hide a loss, or there is nothing to lose.
+    ShowsLittle,
+    /// They would accuse a correct store, for this reason.
+    Invalid(&'static str),
 }
 
 /// All kinds, in the order of the reference pages.

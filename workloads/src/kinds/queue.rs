@@ -10,7 +10,7 @@
 use vocabulary::params::Params;
 use vocabulary::{Op, Outcome, ProcessId, Reply, Value};
 
-use super::{WorkloadKind, call};
+use super::{AfterRestore, WorkloadKind, call};
 use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::settings;
@@ -32,6 +32,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     model: "fifo-queue",
     checks: &["delivery"],
     optional_checks: &["linearizable"],
+    after_restore: AfterRestore::ShowsLittle,
     build,
 };
 

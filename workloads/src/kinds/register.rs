@@ -24,7 +24,7 @@ use std::collections::BTreeMap;
 use vocabulary::params::{Params, Setting, SettingType};
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
-use super::WorkloadKind;
+use super::{AfterRestore, WorkloadKind};
 use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::own_keys::OwnKeys;
@@ -58,6 +58,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     model: "register",
     checks: &["linearizable", "lost-commits", "stale-read", "monotonic-reads", "read-your-writes"],
     optional_checks: &["converges", "read-after-write"],
+    after_restore: AfterRestore::ShowsDamage,
     build,
 };
 

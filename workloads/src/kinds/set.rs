@@ -19,7 +19,7 @@
 use vocabulary::params::{Params, Setting, SettingType};
 use vocabulary::{Op, Outcome, ProcessId, Reply};
 
-use super::WorkloadKind;
+use super::{AfterRestore, WorkloadKind};
 use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::settings;
@@ -47,6 +47,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     model: "set",
     checks: &["linearizable", "lost-commits", "stale-read", "monotonic-reads", "read-your-writes"],
     optional_checks: &["converges", "read-after-write"],
+    after_restore: AfterRestore::ShowsDamage,
     build,
 };
 

@@ -13,7 +13,7 @@ use std::collections::BTreeMap;
 use vocabulary::params::{Param, Params, Setting, SettingType};
 use vocabulary::{Key, Op, Outcome, ProcessId, Value, WRITE_ONCE_PREFIX, sql};
 
-use super::{WorkloadKind, call};
+use super::{AfterRestore, WorkloadKind, call};
 use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::settings;
@@ -52,6 +52,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     model: "transactions",
     checks: &["isolation"],
     optional_checks: &["lost-commits"],
+    after_restore: AfterRestore::ShowsDamage,
     build,
 };
 

@@ -9,7 +9,7 @@
 use vocabulary::params::Params;
 use vocabulary::{Op, Outcome, ProcessId, Value};
 
-use super::{WorkloadKind, call};
+use super::{AfterRestore, WorkloadKind, call};
 use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::settings;
@@ -25,6 +25,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     model: "unique-ids",
     checks: &["unique-ids"],
     optional_checks: &[],
+    after_restore: AfterRestore::ShowsLittle,
     build,
 };
 

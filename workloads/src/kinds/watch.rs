@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use vocabulary::params::Params;
 use vocabulary::{Key, Op, Outcome, ProcessId, Reply, Value};
 
-use super::{WorkloadKind, call};
+use super::{AfterRestore, WorkloadKind, call};
 use crate::draw::Draws;
 use crate::keys::KeyPool;
 use crate::settings;
@@ -35,6 +35,7 @@ pub(super) const KIND: WorkloadKind = WorkloadKind {
     model: "watch",
     checks: &["watch-order"],
     optional_checks: &[],
+    after_restore: AfterRestore::Invalid("a restored store reuses revisions that a client may still hold"),
     build,
 };
 

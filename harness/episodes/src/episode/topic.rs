@@ -6,6 +6,7 @@ use rand::RngExt;
 use rand::seq::SliceRandom;
 use stores::system::NodeId;
 use suite::{FaultPlan, FaultStep};
+use workloads::{AfterRestore, WorkloadKind};
 
 use super::Draft;
 use crate::optional_fault::OptionalFault;
@@ -48,6 +49,10 @@ impl Draft<'_> {
     }
 
     pub(crate) fn of_backup(&mut self, options: &TopicOptions) -> Option<FaultPlan> {
+        let is_invalid = |kind: &WorkloadKind| matches!(kind.after_restore, AfterRestore::Invalid(_));
+        if self.suite.workload.kinds().filter_map(workloads::find).any(is_invalid) {
+            return None;
+        }
         let plan = self.of_turns("$backup-and-restore", 1, options)?;
         // Later writes would hide the loss of a register.
         if self.suite.workload.kind == "register" {

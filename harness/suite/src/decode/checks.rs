@@ -3,7 +3,10 @@
 use checker::params::{Param, Params};
 use checker::properties::{Applies, names};
 use checker::transactions::{Anomaly, Isolation};
+use nemesis::faults::RESTORE_BACKUP;
+use nemesis::traits::ACTION;
 use script::model::{Finish, Script};
+use stores::action::RESTORE;
 use stores::facts::Consistency;
 use stores::isolation::{Reads, TransactionOptions};
 use stores::system::StoreFacts;
@@ -12,10 +15,10 @@ use super::steps::HasSteps;
 use super::system::SystemSection;
 use super::workload::WorkloadSection;
 use super::{named, unknown};
-use crate::diagnostics::{Diagnostic, Diagnostics};
+use crate::diagnostics::{Diagnostic, Diagnostics, StoreLack};
 use crate::entries::{CheckEntry, EvidenceSource, Vocabulary, WorkloadEntry};
 use crate::fields::{Fields, items};
-use crate::model::{CheckUse, Expect, Suite};
+use crate::model::{CheckUse, Expect, FaultPlan, FaultUse, Suite};
 use crate::settings::{self, LocatedSettings, Scope};
 use crate::tree::{YamlNode, YamlValue};
 
@@ -176,6 +179,27 @@ fn refuse_bank_at_weak_level(
         );
         let help = "ask for a stronger `level`. To check the total at this level anyway, write `checks: [total-balance]`";
         out.push(Diagnostic::new(suite.place().clone(), message).help(help));
+    }
+}
+
+/// Refuses the restore of a backup under a workload whose checks would then accuse a correct store.
+pub(super) fn refuse_across_restore(root: &YamlNode, suite: &Suite, out: &mut Diagnostics) {
+    let restores = |used: &FaultUse| {
+        let action = nemesis::settings::text(&used.settings, "name").ok().filter(|_| used.fault == ACTION);
+        used.fault == RESTORE_BACKUP || action == Some(RESTORE)
+    };
+    let planned = suite.faults.iter().flat_map(FaultPlan::uses);
+    let mut used = planned.chain(suite.script.iter().flat_map(Script::faults));
+    if !used.any(restores) || suite.system.facts().restore.is_none() {
+        return;
+    }
+    let place = root.entry("workload").map_or(&root.place, |entry| &entry.key_place);
+    for kind in suite.workload.kinds().filter_map(workloads::find) {
+        let workloads::AfterRestore::Invalid(why) = kind.after_restore else { continue };
+        let why =
+            format!("the workload `{}` cannot be judged across the restore of a backup: {why}", kind.name);
+        let help = "use a workload such as `register`, `set` or `append`, or leave the restore out";
+        out.push(Diagnostic::new(place.clone(), &why).help(help).lacks([StoreLack::Unsupported(why)]));
     }
 }
 

@@ -181,7 +181,6 @@ fn suite(
     if scripted == HasSteps::No {
         feasible::judge(&draft, out);
     }
-
     Some(Suite {
         version: version?,
         name: name?,
@@ -201,6 +200,7 @@ fn suite(
         thresholds: thresholds?.into_iter().map(|bound| bound.threshold).collect(),
         expect: expect?,
     })
+    .inspect(|suite| checks::refuse_across_restore(root, suite, out))
 }
 
 /// Whether nothing is known of the time that this store needs to recover.
