@@ -114,7 +114,7 @@ impl Runner {
         }
         // The build may have written them.
         used.images().iter().try_for_each(|file| unpack_image(file))?;
-        used.require_stop_signals().map_err(ProbeError::Mistake)?;
+        require_stop_signals(used)?;
         let known = system.probe()?;
         let reported = system.host_command(Purpose::Version)?.map(|command| self.ask_version(used, &command));
         Ok(reported.transpose()?.flatten().unwrap_or(known))
@@ -228,6 +228,24 @@ fn unpack_image(file: &Path) -> Result<(), ProbeError> {
         let problem = Unavailable { what, fix: error.fix() };
         if error.is_bad_input() { ProbeError::Mistake(problem) } else { ProbeError::Missing(problem) }
     })
+}
+
+/// Fails if a node would be stopped by the `STOPSIGNAL` of an unpacked image, and that is no signal which stops a process.
+fn require_stop_signals(used: &SystemUse) -> Result<(), ProbeError> {
+    for (_, file) in used.named_images(|part| part.stop.is_none()) {
+        let name = image::stop_signal(&image::place(&file).unwrap_or_default()).unwrap_or_default();
+        if !name.is_empty() && util::signals::stop_signal_named(&name).is_none() {
+            let (file, name) = (file.display(), visible(&name));
+            return Err(ProbeError::Mistake(Unavailable {
+                what: format!(
+                    "the STOPSIGNAL of the image {file} is `{name}`, which is no signal that stops a process"
+                ),
+                fix: "correct the image, or write a signal such as `stop: SIGTERM` into the store file"
+                    .to_owned(),
+            }));
+        }
+    }
+    Ok(())
 }
 
 fn cannot_run(command: &HostCommand, error: &std::io::Error) -> ProbeError {

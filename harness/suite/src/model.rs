@@ -413,7 +413,7 @@ impl SystemUse {
     /// The store, ready to be started. Inside a sandbox, its folder gets a path that no script can split.
     pub fn build(&self) -> Result<Arc<dyn System>, String> {
         let mut description = self.described.as_deref().cloned();
-        for (name, file) in self.named_images() {
+        for (name, file) in self.named_images(|_| true) {
             // `image::unpack` reports a file that is missing.
             let directory = image::place(&file).unwrap_or_default();
             let stop_signal =
@@ -456,32 +456,11 @@ impl SystemUse {
 
     /// The files of the store's images, in all of its versions.
     pub fn images(&self) -> Vec<PathBuf> {
-        self.named_images().into_iter().map(|(_, file)| file).collect()
+        self.named_images(|_| true).into_iter().map(|(_, file)| file).collect()
     }
 
-    /// Fails if a node would be stopped by the `STOPSIGNAL` of an unpacked image, and that is no signal which stops a process.
-    pub fn require_stop_signals(&self) -> Result<(), Unavailable> {
-        for (_, file) in self.images_of(|part| part.stop.is_none()) {
-            let name = image::stop_signal(&image::place(&file).unwrap_or_default()).unwrap_or_default();
-            if !name.is_empty() && util::signals::stop_signal_named(&name).is_none() {
-                let (file, name) = (file.display(), checker::history::visible(&name));
-                return Err(Unavailable {
-                    what: format!(
-                        "the STOPSIGNAL of the image {file} is `{name}`, which is no signal that stops a process"
-                    ),
-                    fix: "correct the image, or write a signal such as `stop: SIGTERM` into the store file"
-                        .to_owned(),
-                });
-            }
-        }
-        Ok(())
-    }
-
-    fn named_images(&self) -> Vec<(String, PathBuf)> {
-        self.images_of(|_| true)
-    }
-
-    fn images_of(&self, is_wanted: fn(&Description) -> bool) -> Vec<(String, PathBuf)> {
+    /// The name and the file of each image of the wanted kinds of nodes, in all versions.
+    pub fn named_images(&self, is_wanted: fn(&Description) -> bool) -> Vec<(String, PathBuf)> {
         let Some(store) = self.described.as_deref() else { return Vec::new() };
         let others = self.programs.values().map(|version| self.in_version(version).options());
         [self.options()]

@@ -62,6 +62,10 @@ fn blob(place: &Place, kind: &str, file: &Path) -> Value {
 
 /// A store file and its OCI layout. Some links of the image lead into the folder of the store file.
 fn place() -> Place {
+    place_with_stop_signal("SIGALRM")
+}
+
+fn place_with_stop_signal(signal: &str) -> Place {
     let place = Place::new();
     let folder = place.path().canonicalize().unwrap();
     let lower = folder.join("lower");
@@ -93,7 +97,7 @@ fn place() -> Place {
         "rootfs": { "type": "layers", "diff_ids": [layers[0]["digest"], layers[1]["digest"]] },
         "config": {
             "Entrypoint": ["sh"], "Cmd": ["/entry"], "User": "db", "Env": ["GREETING=hello", "NAME=nobody"],
-            "StopSignal": "SIGALRM", "WorkingDir": "/work", "Volumes": { "/var/db": {}, "/var/db/state": {}, "/spool": {} },
+            "StopSignal": signal, "WorkingDir": "/work", "Volumes": { "/var/db": {}, "/var/db/state": {}, "/spool": {} },
         },
     });
     let config = blob(&place, "config.v1+json", &place.write("config", config.to_string()));
@@ -176,4 +180,11 @@ services:
     place.write("boxed.yaml", STORE.replace("image: ./layout", services));
     command(&place, &["try", "boxed.yaml"]).exits(0).prints("the last acknowledged write is there");
     assert!(place.path().join("raftcheck-runs/try/boxed/nodes/n1/data/volume-spool/greeted").exists());
+}
+
+#[test]
+fn an_unknown_stop_signal_is_refused() {
+    run(&place_with_stop_signal("SIGTREM"), "wait: write")
+        .exits(64)
+        .complains("`SIGTREM`, which is no signal");
 }

@@ -137,3 +137,22 @@ faults: {{ within: 30s, steps: [wait: leader, remove-member: {{ target: neighbou
     let verdict = crate::support::json(&place.only_run().join("verdict.json"));
     assert_eq!(verdict["exercised"]["audit"]["member_lists"], 2, "{verdict}");
 }
+
+#[test]
+fn each_version_of_etcd_gets_its_own_flags_for_the_corruption_checks() {
+    for (version, flags) in [
+        ("3.5.21", "--experimental-initial-corrupt-check=true --experimental-corrupt-check-time=0s"),
+        ("3.7.0", "--feature-gates=InitialCorruptCheck=true --corrupt-check-time=0s"),
+    ] {
+        let place = Place::new();
+        let script = format!(
+            "#!/bin/sh\n[ \"$1\" = --version ] && exec echo etcd Version: {version}\necho \"$@\"; exit 1\n"
+        );
+        let program = place.write("etcd", script);
+        std::fs::set_permissions(&program, std::os::unix::fs::PermissionsExt::from_mode(0o755)).unwrap();
+        let program = format!("program={}", program.display());
+        let arguments = ["try", "etcd-gateway", "--set", &program, "--set", "initial-corrupt-check=true"];
+        let done = finish(raftcheck(&arguments).current_dir(place.path()));
+        assert!(done.to_string().contains(flags), "{done}");
+    }
+}
