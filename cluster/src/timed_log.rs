@@ -280,4 +280,19 @@ mod tests {
         assert_eq!(parse(b"1.000000 n1 later text"), None);
         assert_eq!(parse(b"99999999999999999.000000 n1 out text"), None);
     }
+
+    #[test]
+    fn no_line_panics() {
+        let samples = [
+            "   1.000250 n1 err term 7",
+            "  12.500000 n2 end by itself, exit status: 1",
+            "   3.000000 n3 lost bytes 0..512 of wal, which ends at 9",
+            "   3.000000 n3 lost the cut of wal from 9 to 3 bytes",
+        ];
+        testkit::mutated::check(&samples, 4000, |line| {
+            let text = String::from_utf8_lossy(parse(line).map_or(line, |(.., text)| text));
+            ExitCause::status(&text);
+            Loss::parse(&text).map(Loss::paths);
+        });
+    }
 }

@@ -33,6 +33,7 @@ mod saved_runs;
 mod screens;
 mod store_files;
 mod suite_folders;
+mod store_output;
 mod terminal;
 mod verdicts;
 

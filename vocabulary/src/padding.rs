@@ -61,11 +61,16 @@ impl Padded {
 
     /// All the bytes. The letters are pseudo-random, so that compression does not make the value small.
     fn text(self) -> String {
+        self.beginning(self.bytes as usize)
+    }
+
+    /// At most this many of the first bytes.
+    fn beginning(self, length: usize) -> String {
         const LETTERS: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
-        let bytes = self.bytes as usize;
-        let mut text = String::with_capacity(bytes + BLOCK_BYTES);
+        let (bytes, length) = (self.bytes, length.min(self.bytes as usize));
+        let mut text = String::with_capacity(length + BLOCK_BYTES);
         let mut state = self.number;
-        while text.len() < bytes {
+        while text.len() < length {
             let offset = text.len();
             text.push_str(&format!("{LABEL_START}{}_{bytes}_{offset}_", self.number));
             for _ in text.len()..offset + BLOCK_BYTES {
@@ -74,13 +79,14 @@ impl Padded {
                 text.push(char::from(LETTERS[(state >> 59) as usize]));
             }
         }
-        text.truncate(bytes);
+        text.truncate(length);
         text
     }
 
     /// How a text differs from this value. `None` if it does not.
     fn damage(self, found: &str) -> Option<String> {
-        let whole = self.text();
+        // The size is what the store's text says, so no more is made than the comparison needs.
+        let whole = self.beginning(found.len() + 1);
         if found == whole {
             return None;
         }

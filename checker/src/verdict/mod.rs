@@ -10,8 +10,8 @@ pub use anomaly::{Anomaly, Time};
 pub use counterexample::{Counterexample, Dependency, LeaseViolation, Relation, ViolationKind};
 pub use evidence::{Actor, Caller, Evidence, ProcessNamer, process_name};
 pub use render::{
-    distinct_decimals, milliseconds, milliseconds_with, render, render_in_seconds, render_since, seconds,
-    seconds_with,
+    column_width, distinct_decimals, milliseconds, milliseconds_with, render, render_in_seconds,
+    render_since, seconds, seconds_with,
 };
 pub use summary::Summary;
 pub use vocabulary::counted;

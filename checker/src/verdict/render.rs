@@ -12,6 +12,13 @@ const DECIMALS: usize = 3;
 /// With this many, a time in seconds has all its nanoseconds.
 const DECIMALS_MAX: usize = 9;
 
+/// The width of a column of names. A longer name sticks out of it, because a name may come from a store, and a format panics at a width
+/// beyond 16 bits.
+pub fn column_width<'a>(names: impl Iterator<Item = &'a str>) -> usize {
+    const WIDTH_MAX: usize = 200;
+    names.map(|name| name.chars().count()).filter(|width| *width <= WIDTH_MAX).max().unwrap_or(0)
+}
+
 /// Renders the verdict of the property of this name. Ends with a newline.
 pub fn render(property: &str, verdict: &Verdict) -> String {
     render_since(property, verdict, 0)
@@ -86,7 +93,7 @@ fn put_evidence(
     let widths = (
         times.iter().map(|t| t.0.len()).max().unwrap_or(0),
         times.iter().map(|t| t.1.len()).max().unwrap_or(0),
-        actors.iter().map(|who| who.chars().count()).max().unwrap_or(0),
+        column_width(actors.iter().map(String::as_str)),
     );
     for ((item, (start, end)), who) in evidence.iter().zip(&times).zip(&actors) {
         let _ = writeln!(

@@ -129,4 +129,19 @@ mod tests {
         assert!(lines.len() == 2 && lines[1].text.ends_with(b"FATAL"));
         assert!(lines.iter().all(|line| line.is_uncertain));
     }
+
+    #[test]
+    fn any_output_comes_out_whole_however_it_arrives() {
+        testkit::mutated::check(&["term 1\r\n\nterm 12\nopen"], 4000, |bytes| {
+            let mut buffer = LineBuffer::default();
+            let mut lines =
+                Vec::from_iter(bytes.chunks(7).flat_map(|piece| buffer.push(piece, Excuse::None)));
+            lines.extend(buffer.end());
+            let texts = Vec::from_iter(lines.into_iter().map(|line| line.text));
+            assert!(
+                bytes.len() > LINE_BYTES_MAX
+                    || texts.join(&b'\n') == bytes.strip_suffix(b"\n").unwrap_or(bytes)
+            );
+        });
+    }
 }

@@ -74,7 +74,8 @@ fn remark_on_exit_of_fault(exit: &ExitRecord) -> String {
     let said =
         visible(lines.find(|line| !line.is_empty() && !line.starts_with("note: ")).unwrap_or_default());
     let why = "because of what a fault did to its disk, memory or descriptors";
-    format!("{} exited ({}) {why}; its last log line: {said}", exit.node, exit.status)
+    let label = if said.is_empty() { "" } else { "; its last log line: " };
+    format!("{} exited ({}) {why}{label}{said}", exit.node, exit.status)
 }
 
 /// A hint to use `restart: always`, if the first unexpected exit looks deliberate.

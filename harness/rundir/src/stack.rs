@@ -72,6 +72,9 @@ pub fn top_function(lines: &[&str], message: usize) -> Option<String> {
 
 /// The frames for the message at this position, innermost first.
 fn all_frames(lines: &[&str], message: usize) -> Vec<Frame> {
+    if message >= lines.len() {
+        return Vec::new();
+    }
     let mut frames = python_trace(&lines[..message]);
     if frames.is_empty() {
         frames = trace_after(&lines[message..]);
@@ -333,6 +336,11 @@ mod tests {
         assert_eq!(shown(sanitizer), ["load (log.c:9)"]);
         let symbols = ">crashed\n/lib/libc.so.6(abort+0xd3)[0x7f]\n./kv(kvPanic+0x1)[0x55]\n./kv(+0x9c)[0x55]\n./kv(load+0x17d)[0x55]";
         assert_eq!(shown(symbols), ["load"]);
+    }
+
+    #[test]
+    fn a_process_that_has_printed_nothing_has_no_frame() {
+        assert_eq!((of_crash(&[], 0), top_function(&[], 0)), (Vec::new(), None));
     }
 
     #[test]

@@ -5,7 +5,7 @@ use std::fmt::Write as _;
 use checker::history::formats::{CasFailure, Clock, Format, Keys, NilReads};
 use checker::history::visible;
 use checker::properties::names::LINEARIZABLE;
-use checker::verdict::{Actor, Cause, Counterexample, Verdict, counted, render, render_since};
+use checker::verdict::{Actor, Cause, Counterexample, Verdict, column_width, counted, render, render_since};
 use report::{Style, explain, terminal};
 use serde_json::json;
 use util::exit::Exit;
@@ -280,7 +280,7 @@ fn by_lines(property: &str, counterexample: &Counterexample) -> String {
         .collect();
     let widths = (
         rows.iter().map(|row| row.0.len()).max().unwrap_or(0),
-        rows.iter().map(|row| row.1.chars().count()).max().unwrap_or(0),
+        column_width(rows.iter().map(|row| row.1.as_str())),
     );
     for (lines, who, what) in rows {
         let _ = writeln!(text, "  {lines:<a$}  {who:<b$}  {what}", a = widths.0, b = widths.1);

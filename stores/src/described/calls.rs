@@ -584,4 +584,6 @@ fn short(text: &str) -> String {
 }
 
 #[cfg(test)]
+pub(super) mod mutated_tests;
+#[cfg(test)]
 mod tests;

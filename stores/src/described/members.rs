@@ -153,4 +153,32 @@ mod tests {
         assert_eq!(read(r#"{"error": "no leader"}"#, "/members", ""), None);
         assert_eq!(read("try again in 3 s", "", ""), None);
     }
+
+    #[test]
+    fn no_list_of_members_panics() {
+        let samples = [
+            r#"{"members": [{"id": 17, "url": "http://n1:2380"}, {"id": "b", "url": "10.77.0.2", "learner": true}]}"#,
+            r#"{"members": {"1": "voter", "n2": "learner"}}"#,
+            "server.1=10.77.0.1:2888:participant\n{Voter n2 10.77.0.2:7000}\n",
+        ];
+        let hosts = [1, 2].map(|number: u8| (NodeId(number.into()), IpAddr::from([10, 77, 0, number])));
+        testkit::mutated::check(&samples, 4000, |bytes| {
+            let answer = StoreAnswer {
+                good: true,
+                text: String::from_utf8_lossy(bytes).into(),
+                ..StoreAnswer::default()
+            };
+            let mut roster = Roster::default();
+            for value in ["", "/members"].map(str::to_owned) {
+                let question = MembershipQuestion {
+                    value,
+                    id: "/id".into(),
+                    learner: "learner".into(),
+                    ..Default::default()
+                };
+                roster.read(&question, &answer, &hosts);
+                roster.knows_each_entry(&question, &answer, &hosts);
+            }
+        });
+    }
 }

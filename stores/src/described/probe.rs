@@ -393,4 +393,25 @@ mod tests {
         assert_eq!(term("epoch=", &answer("epoch=12,mode=x")), Some(12));
         assert_eq!(term("epoch=", &answer("mode=x")), None);
     }
+
+    #[test]
+    fn no_status_panics() {
+        let samples = [
+            r#"{"raft": {"term": "7", "leader": "http://n1:80"}}"#,
+            "Zxid: 0x100000005\nMode: leader n1, n12\n",
+        ];
+        testkit::mutated::check(&samples, 4000, |bytes| {
+            let answer = StoreAnswer {
+                good: true,
+                text: String::from_utf8_lossy(bytes).into(),
+                ..StoreAnswer::default()
+            };
+            for (value, place) in [("/raft/leader", "/raft/term"), ("", "Zxid:")] {
+                let probe = Probe { value: value.into(), has: "{name}".into(), ..Probe::default() };
+                says_yes(&probe, &answer, &[("name".to_owned(), "n1".to_owned())].into());
+                term(place, &answer);
+            }
+            super::super::calls::mutated_tests::read_as_any_call(&answer);
+        });
+    }
 }

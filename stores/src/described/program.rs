@@ -284,6 +284,9 @@ fn meant(answer: &Json, op: &Op) -> Outcome {
 }
 
 #[cfg(test)]
+mod mutated_tests;
+
+#[cfg(test)]
 mod tests {
     use vocabulary::{Key, Value};
 

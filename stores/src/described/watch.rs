@@ -252,4 +252,17 @@ mod tests {
         assert_eq!(events(r#"{"at": 5, "prev": {"value": 7}}"#, "", "/value"), Ok(vec![(5, Value::Nil)]));
         assert_eq!(events(r#"{"at": 6, "k": 8}"#, "", "/{key}"), Ok(vec![(6, Value::Int(8))]));
     }
+
+    #[test]
+    fn no_document_of_a_stream_panics() {
+        let [events, revision, value] = ["/result/events", "/kv/revision", "/kv/value"].map(str::to_owned);
+        let step = CallStep { events, revision, value, base64: true, ..CallStep::default() };
+        let samples = [
+            r#"{"result": {"events": [{"kv": {"revision": "7", "value": "NQ=="}}, {"kv": {"revision": 8}, "prev": {"val": 5}}]}}"#,
+            r#"{"change": {"kv": {"revision": 9, "value": 1}}}"#,
+        ];
+        testkit::mutated::check(&samples, 4000, |bytes| {
+            drop(read(&String::from_utf8_lossy(bytes), &step, &[].into()))
+        });
+    }
 }

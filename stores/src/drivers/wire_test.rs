@@ -6,8 +6,9 @@ use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::Duration;
 
 use parking_lot::Mutex;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::net::{TcpListener, TcpStream};
+use vocabulary::{Key, Op, Value};
 
 use crate::system::NodeId;
 
@@ -164,4 +165,31 @@ async fn read_request(stream: &mut TcpStream) -> Option<String> {
             got => bytes.extend_from_slice(&chunk[..got]),
         }
     }
+}
+
+/// One call of each function whose answer is read in a way of its own.
+pub(crate) fn every_op() -> Vec<Op> {
+    let key = || Key::new("k");
+    let step = Value::List(vec![Value::Text("r".into()), Value::Int(1), Value::Nil]);
+    let other = |function: &str| Op::Other {
+        key: key(),
+        function: function.into(),
+        argument: Value::List(vec![step.clone()]),
+    };
+    let usual = [
+        Op::Read { key: key() },
+        Op::Members { key: key() },
+        Op::Cas { key: key(), expected: Value::Nil, new: Value::Int(1) },
+    ];
+    usual.into_iter().chain(["txn", "poll", "acquire", "erase", "balances"].map(other)).collect()
+}
+
+/// A connection whose peer has sent these bytes and closed it.
+pub(crate) fn scripted(bytes: &[u8]) -> Box<impl AsyncRead + AsyncWrite + Send + Sync + Unpin + use<>> {
+    Box::new(tokio::io::join(std::io::Cursor::new(bytes.to_vec()), tokio::io::sink()))
+}
+
+/// Runs a future that needs neither a socket nor a timer.
+pub(crate) fn block_on<T>(future: impl Future<Output = T>) -> T {
+    tokio::runtime::Builder::new_current_thread().build().unwrap().block_on(future)
 }

@@ -26,7 +26,7 @@ const SANITIZER: &str = concat!(
     r"|(\.\w+|[A-Za-z_>]):\d+:\d+: runtime error: ",
     // Any other place could be that of a logger or an interpreter, so it must begin the line, and the words must be the sanitizer's.
     r"|^(\S*(\.\w+|[A-Za-z_>])(:\d+|\(\d+(,\d+)?\))|\S+\.\w+|<unknown>|\S*0x[0-9a-f]+\)?): runtime error: (",
-    r"(un)?signed integer overflow: |(negation|division|left shift) of |division by zero$|shift exponent |index \S+ out of bounds for type ",
+    r"(un)?signed integer overflow: |(negation|division|left shift) of |shift exponent |index \S+ out of bounds for type ",
     r"|(load of|store to|reference binding to|member access within|(member|constructor) call on|(up|down)?cast (of|to virtual base of)) ",
     r"|null pointer (passed as|returned from) |applying (non-)?zero offset |(addition|subtraction) of unsigned offset |pointer index expression ",
     r"|execution reached |variable length array bound |\S+ is outside the range of representable |passing zero to |assumption of \d+ byte ",

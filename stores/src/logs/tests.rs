@@ -185,8 +185,23 @@ fn only_the_errors_of_sanitizers_are_forbidden() {
         "api.go:31: runtime error: index out of range [3] with length 2",
         "2031/04/05 06:07:08: runtime error: integer divide by zero",
         "2031-04-05T06:07:08: runtime error: invalid memory address or nil pointer dereference",
-        "query: runtime error: division by zero",
+        "script.lua:3: runtime error: division by zero",
     ] {
         assert_eq!(reader.read(note.as_bytes()), [LineMatch::Note], "{note}");
     }
+}
+
+#[test]
+fn no_line_of_a_log_panics() {
+    let sets = shipped::ALL.iter().map(|shipped| shipped::find(shipped.name).unwrap()).collect();
+    let rules =
+        LogRules { sets, never: vec!["PANIC".into()], group: r"(?<group>\d+)".into(), files: Vec::new() };
+    let reader = LogReader::new(&rules).unwrap().with_sanitizers();
+    let logs = Vec::from_iter(shipped::ALL.iter().map(|shipped| log(shipped.name)));
+    let lines = logs.iter().flat_map(|log| log.split(|byte| *byte == b'\n'));
+    let samples = Vec::from_iter(lines.chain([&b"\x1b[1;31mPANIC\x1b[0m in 0x1f"[..]]));
+    testkit::mutated::check(&samples, 10_000, |line| {
+        reader.read(line);
+        reader.find_never(line);
+    });
 }

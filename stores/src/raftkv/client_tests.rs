@@ -356,3 +356,20 @@ async fn what_the_store_cannot_hold_is_not_sent() {
     assert_eq!(ends[0].outcome, Outcome::Failed("the store cannot hold nil".into()));
     assert!(servers.visited().is_empty());
 }
+
+#[test]
+fn no_answer_or_status_of_the_bundled_node_panics() {
+    let samples = [
+        r#"{"value": "5", "list": ["1"], "members": ["2"], "swapped": false, "actual": {"owner": "a", "token": 3}, "locked": false}"#,
+        r#"{"role": "leader", "term": 2, "leader": "n1", "voted_for": "n1", "log": [[1, 1, "noop"]], "lease_left_ms": 1.5,
+            "progress": [{"id": "n2", "match_index": 1, "next_index": 2}], "members": ["n1"], "outgoing": [], "learners": [],
+            "witnesses": [], "config_index": 0, "config_committed": true, "held": [], "messages": {}}"#,
+    ];
+    testkit::mutated::check(&samples, 4000, |bytes| {
+        for status in [200, 409, 421, 500] {
+            let answer = HttpResponse { status, headers: Default::default(), body: bytes.to_vec() };
+            crate::drivers::wire_test::every_op().iter().for_each(|op| drop(interpret(op, &answer)));
+        }
+        drop(serde_json::from_slice(bytes).map(|status| crate::raftkv::view::view(&status)));
+    });
+}

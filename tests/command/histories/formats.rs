@@ -265,6 +265,13 @@ fn a_long_fork_breaks_snapshot_isolation() {
 }
 
 #[test]
+fn the_name_of_a_process_may_be_wider_than_any_column() {
+    let name = format!("\"{}\"", "p".repeat(70_000));
+    let history = calls(&[(&name, "write", "1", "1"), (&name, "read", "nil", "2")]);
+    judge("h.edn", &history, &["--explain"]).exits(VIOLATED);
+}
+
+#[test]
 fn the_reads_of_a_bank_have_one_total() {
     let history = |reads: &[&str]| {
         let transfer = "{:from 0, :to 1, :amount 5}";

@@ -4,6 +4,8 @@
 //! Invariant: a test that this host cannot run, even in part, never counts as passed. The built-in runner cannot report that, so
 //! test programs that need something of the host use [`main`] or [`trial`].
 
+pub mod mutated;
+
 use std::cell::RefCell;
 use std::ops::Range;
 use std::process::ExitCode;

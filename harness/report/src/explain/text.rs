@@ -39,7 +39,7 @@ fn put_actors(text: &mut String, explanation: &Explanation) {
         .iter()
         .map(|entry| [entry.letter.clone(), entry.who.clone(), when(entry, explanation)])
         .collect();
-    let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
+    let width = |column: usize| checker::verdict::column_width(rows.iter().map(|row| row[column].as_str()));
     let widths = [width(0), width(1), width(2)];
     for (row, entry) in rows.iter().zip(&explanation.entries) {
         let _ = writeln!(

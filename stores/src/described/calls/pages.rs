@@ -179,3 +179,20 @@ fn announces_a_page(name: &str, value: &Json, cursors: &[String]) -> bool {
     let is_set = !["", "null", "false", "0", "-1", "[]", "{}"].contains(&text.as_str());
     is_set && !cursors.contains(&text) && NAMES.split(',').any(|usual| usual == name)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_page_panics() {
+        let paging = Paging { next: "/page/next".into(), more: "/more".into(), ..Paging::default() };
+        let samples =
+            [r#"{"items": [1], "page": {"next": "a7"}, "more": 3}"#, r#"{"meta": {"next_page": 2}}"#];
+        testkit::mutated::check(&samples, 4000, |bytes| {
+            let answer =
+                StoreAnswer { text: String::from_utf8_lossy(bytes).into(), ..StoreAnswer::default() };
+            drop((more(&paging, &answer), next_cursor(&paging, &answer, &[])));
+        });
+    }
+}

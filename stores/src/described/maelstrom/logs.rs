@@ -116,4 +116,20 @@ mod tests {
             assert!(matches!(outcome(op, &value, &number), Outcome::Unknown(_)), "{value}");
         }
     }
+
+    #[test]
+    fn no_reply_of_a_program_panics() {
+        testkit::mutated::check(&[r#"{"0": [[0, 7], [1, 8.5]]}"#, r#"{"0": 3}"#, "17"], 4000, |bytes| {
+            let Ok(value) = serde_json::from_slice(bytes) else { return };
+            super::super::raw::exact(String::from_utf8_lossy(bytes).trim());
+            for function in ["send", "poll", "poll-keys", "list-offsets"] {
+                let argument = value_of(&json!([["a", 0]]));
+                outcome(
+                    &Op::Other { key: Key::new("a"), function: function.into(), argument },
+                    &value,
+                    &|_| 0,
+                );
+            }
+        });
+    }
 }

@@ -303,4 +303,25 @@ mod tests {
             None
         );
     }
+
+    #[test]
+    fn no_request_of_a_program_panics() {
+        let requests = |service| {
+            let bodies = [
+                r#""write","key":[1],"value":{"a":1.0}"#,
+                r#""cas","key":[1],"from":{"a":1e0},"to":2"#,
+                r#""read","key":1"#,
+                r#""ts""#,
+            ];
+            bodies
+                .map(|body| {
+                    format!(r#"{{"src":"n1","dest":"{service}","body":{{"msg_id":3,"type":{body}}}}}"#)
+                })
+                .join("\n")
+        };
+        testkit::mutated::check(&NAMES.map(requests), 4000, |bytes| {
+            let mut services = Services::default();
+            String::from_utf8_lossy(bytes).lines().for_each(|line| drop(services.reply(line)));
+        });
+    }
 }

@@ -15,6 +15,7 @@ use crate::obstacle::IS_NO_REPLY;
 const TEXT_MAX: usize = 512 << 20;
 /// How deep lists may lie in one another.
 const DEPTH_MAX: usize = 16;
+const CLOSED: &str = "the connection was closed before the reply";
 
 /// A reply, as the protocol has it.
 #[derive(Debug, PartialEq)]
@@ -39,6 +40,13 @@ impl Reply {
             Reply::Map(items) => {
                 items.chunks(2).map(|pair| (text_of(&pair[0].json()), pair[1].json())).collect()
             }
+        }
+    }
+
+    fn has_a_map(&self) -> bool {
+        match self {
+            Reply::List(items) => items.iter().any(Reply::has_a_map),
+            other => matches!(other, Reply::Map(_)),
         }
     }
 
@@ -74,7 +82,7 @@ fn nested<S: AsyncBufRead + Unpin + Send>(
             let mut line = String::new();
             let mut limited = (&mut *stream).take(TEXT_MAX as u64);
             limited.read_line(&mut line).await.map_err(|error| error.to_string())?;
-            let line = line.strip_suffix("\r\n").ok_or("the connection was closed before the reply")?;
+            let line = line.strip_suffix("\r\n").ok_or(CLOSED)?;
             let wrong = || format!("`{}` {IS_NO_REPLY}", line.chars().take(80).collect::<String>());
             let (kind, rest) = line.split_at_checked(1).ok_or_else(wrong)?;
             let length = || rest.parse().ok().filter(|length| *length <= TEXT_MAX).ok_or_else(wrong);
@@ -100,6 +108,8 @@ fn nested<S: AsyncBufRead + Unpin + Send>(
                     match kind {
                         // A push and an attribute come before the reply, and are no part of it.
                         ">" | "|" => continue,
+                        // As the name of a field, each level of such keys would double their escapes.
+                        "%" if items.iter().step_by(2).any(Reply::has_a_map) => return Err(wrong()),
                         "%" => Reply::Map(items),
                         _ => Reply::List(items),
                     }
@@ -111,8 +121,12 @@ fn nested<S: AsyncBufRead + Unpin + Send>(
 }
 
 async fn text(stream: &mut (impl AsyncBufRead + Unpin), length: usize) -> Result<String, String> {
-    let mut bytes = vec![0; length + 2];
-    stream.read_exact(&mut bytes).await.map_err(|error| error.to_string())?;
+    // The memory grows with the bytes that arrive, and not with the declared length.
+    let mut bytes = Vec::new();
+    stream.take(length as u64 + 2).read_to_end(&mut bytes).await.map_err(|error| error.to_string())?;
+    if bytes.len() < length + 2 {
+        return Err(CLOSED.to_owned());
+    }
     let bytes = bytes.strip_suffix(b"\r\n").ok_or("a text of the reply is longer than it says")?;
     Ok(String::from_utf8_lossy(bytes).into_owned())
 }
@@ -140,6 +154,11 @@ mod tests {
             assert_eq!(read(&mut bytes.as_bytes()).await.map(|reply| reply.json()), Ok(json), "{bytes:?}");
         }
         assert_eq!(read(&mut &b"!6\r\nERR no\r\n"[..]).await, Ok(Reply::Error("ERR no".to_owned())));
+    }
+
+    #[tokio::test]
+    async fn a_map_is_no_key_of_a_map() {
+        assert!(read(&mut &b"%1\r\n*1\r\n%1\r\n+a\r\n:1\r\n:2\r\n"[..]).await.is_err());
     }
 
     #[tokio::test]

@@ -2,8 +2,10 @@
 //!
 //! Reference: the documentation of MySQL's source, "Client/Server Protocol", the sections "Connection Phase" and "COM_QUERY".
 
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
 use bytes::BytesMut;
-use mysql_common::auth::plugins::{AuthProc, ChallengeResponsePlugin, Context};
+use mysql_common::auth::plugins::{self, AuthProc, ChallengeResponsePlugin, Context};
 use mysql_common::collations::CollationId;
 use mysql_common::constants::{CapabilityFlags, Command, StatusFlags};
 use mysql_common::io::ParseBuf;
@@ -82,6 +84,26 @@ fn login_failure(error: impl std::fmt::Display) -> String {
     format!("the login failed: {error}")
 }
 
+fn handshake(packet: &[u8]) -> Result<HandshakePacket<'_>, String> {
+    // The length of the scramble lies this far behind the end of the version. `mysql_common` overflows if it is 128 or more.
+    const SCRAMBLE_LENGTH_AT: usize = 21;
+    let mut rest = packet.iter().skip(1).skip_while(|byte| **byte != 0);
+    if rest.nth(SCRAMBLE_LENGTH_AT).is_some_and(|length| *length >= 128) {
+        return Err(malformed("the scramble is too long"));
+    }
+    ParseBuf(packet).parse(()).map_err(malformed)
+}
+
+/// `mysql_common` trusts the lengths in the server's public key, and unwinds if they are wrong. That only fails this login.
+fn respond(
+    procedure: &mut AuthProc,
+    context: Challenge<'_>,
+    challenge: &[u8],
+) -> Result<plugins::Response, String> {
+    let response = catch_unwind(AssertUnwindSafe(|| procedure.run(context, challenge)));
+    response.map_err(|_| malformed("the challenge of the login cannot be read"))?.map_err(login_failure)
+}
+
 impl Connection {
     pub(super) async fn log_in(socket: Socket, login: &Login) -> Result<Self, LoginError> {
         let mut codec = PacketCodec::default();
@@ -99,7 +121,7 @@ impl Connection {
         if greeting[0] == ERROR {
             return Err(LoginError::Refused(error(&greeting)?));
         }
-        let greeting: HandshakePacket<'_> = ParseBuf(&greeting).parse(()).map_err(malformed)?;
+        let greeting = handshake(&greeting)?;
         let mut capabilities = CAPABILITIES;
         if login.is_secure {
             if !greeting.capabilities().contains(CapabilityFlags::CLIENT_SSL) {
@@ -119,11 +141,11 @@ impl Connection {
         };
         let scramble = greeting.nonce();
         let mut procedure = AuthProc::init(&plugin).map_err(login_failure)?;
-        let first =
-            procedure.run(Challenge { login, scramble: &scramble }, &scramble).map_err(login_failure)?;
+        let first = respond(&mut procedure, Challenge { login, scramble: &scramble }, &scramble)?;
         let response = HandshakeResponse::new(
             first.data(),
-            greeting.server_version_parsed().unwrap_or((8, 0, 0)),
+            // The version only chooses utf8mb4, which servers have since 5.5.3.
+            (8, 0, 0),
             Some(login.database.user.as_bytes()),
             None::<&[u8]>,
             Some(plugin),
@@ -157,8 +179,7 @@ impl Connection {
                 MORE_DATA => &packet[1..],
                 _ => &packet[..],
             };
-            let answer =
-                procedure.run(Challenge { login, scramble: &scramble }, challenge).map_err(login_failure)?;
+            let answer = respond(&mut procedure, Challenge { login, scramble: &scramble }, challenge)?;
             if let Some(data) = answer.data() {
                 self.send(data).await?;
             }

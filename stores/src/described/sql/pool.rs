@@ -162,3 +162,110 @@ impl Pool {
         Ok(response.answer())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::super::SqlClient;
+    use super::*;
+    use crate::described::calls::mutated_tests::read_as_any_call;
+    use crate::drivers::wire_test::{block_on, scripted};
+
+    /// Logs in to a server that sends these bytes, and runs a transaction.
+    fn converse(dialect: Dialect, bytes: &[u8]) -> Option<Vec<Vec<Option<String>>>> {
+        let client = SqlClient { dialect, user: "u".into(), password: "p".into(), ..SqlClient::default() };
+        let database = Arc::new(Database::new(&client, &[].into()).unwrap());
+        let login = Login {
+            database,
+            is_secure: false,
+            node: ([127, 0, 0, 1], 1).into(),
+            own: None,
+            tls: Arc::default(),
+        };
+        let response = block_on(async {
+            let mut connection = login.log_in(Socket::new(scripted(bytes))).await.ok()?;
+            connection.begin(None, true).await.ok()?;
+            connection.query("SELECT").await.ok()
+        })?;
+        read_as_any_call(&response.answer());
+        login.database.commit(&response);
+        super::super::statements::list_in(vocabulary::Value::Text(response.first_value()?.into()));
+        Some(response.rows)
+    }
+
+    #[test]
+    fn no_message_of_postgresql_panics() {
+        let messages = |all: &[&[u8]]| {
+            let framed = |message: &&[u8]| {
+                [&message[..1], &(message.len() as u32 + 3).to_be_bytes(), &message[1..]].concat()
+            };
+            Vec::from_iter(all.iter().flat_map(framed))
+        };
+        let login = messages(&[
+            b"R\0\0\0\x05salt",
+            b"R\0\0\0\0",
+            b"Sa\0b\0",
+            b"K12345678",
+            b"ZI",
+            b"CBEGIN\0",
+            b"ZT",
+        ]);
+        let rows = messages(&[
+            b"T\0\0",
+            b"D\0\x02\0\0\0\x02,5\xff\xff\xff\xff",
+            b"NSWARNING\0Mlate\0\0",
+            b"CSELECT 1\0",
+            b"ZT",
+        ]);
+        let samples = [
+            [&login[..], &rows].concat(),
+            [login, messages(&[b"ESERROR\0C40001\0Mconflict\0\0", b"ZE"])].concat(),
+            messages(&[
+                b"R\0\0\0\x0aSCRAM-SHA-256\0\0",
+                b"R\0\0\0\x0br=abc,s=c2FsdA==,i=4096",
+                b"R\0\0\0\x0cv=YQ==",
+            ]),
+        ];
+        assert_eq!(converse(Dialect::PostgreSql, &samples[0]), Some(vec![vec![Some(",5".into()), None]]));
+        testkit::mutated::check(&samples, 10_000, |bytes| drop(converse(Dialect::PostgreSql, bytes)));
+    }
+
+    #[test]
+    fn no_packet_of_mysql_panics() {
+        const OK: &[u8] = b"\0\0\0\x01\0\0\0";
+        const END: &[u8] = b"\xfe\0\0\x01\0";
+        let session = |plugin: &[u8], login: &[(u8, &[u8])], last: (u8, &[u8])| {
+            let greeting = [b"\x0a8.0.1\0\x01\0\0\0abcdefgh\0\xff\xf7\x2d\x02\0\xff\x81\x15\0\0\0\0\0\0\0\0\0\0ijklmnopqrst\0", plugin].concat();
+            let query = [(1, OK), (1, OK), (1, b"\x02"), (2, b"\x03def"), (3, END), (4, b"\x02,5\xfb"), last];
+            let framed =
+                |(number, packet): &(u8, &[u8])| [&[packet.len() as u8, 0, 0, *number][..], packet].concat();
+            Vec::from_iter([(0, &greeting[..])].iter().chain(login).chain(&query).flat_map(framed))
+        };
+        let switch = |request| [(2, request), (4, OK)];
+        let samples = [
+            session(b"mysql_native_password\0", &[(2, OK)], (5, END)),
+            session(
+                b"caching_sha2_password\0",
+                &[(2, b"\x01\x03"), (3, OK)],
+                (5, b"\xff\xbd\x04#40001deadlock"),
+            ),
+            session(
+                b"caching_sha2_password\0",
+                &[
+                    (2, b"\x01\x04"),
+                    (4, b"\x01-----BEGIN PUBLIC KEY-----\nMAYCAQUCAQM=\n-----END PUBLIC KEY-----"),
+                ],
+                (5, END),
+            ),
+            session(b"\0", &switch(b"\xfemysql_native_password\0abcdefghijklmnopqrst\0"), (5, END)),
+            session(b"\0", &switch(b"\xfemysql_old_password\0abcdefgh\0"), (5, END)),
+        ];
+        assert_eq!(converse(Dialect::MySql, &samples[0]), Some(vec![vec![Some(",5".into()), None]]));
+        let mut long_scramble = samples[0].clone();
+        long_scramble[31] = 128;
+        assert_eq!(converse(Dialect::MySql, &long_scramble), None);
+        let cut_key = b"\x01-----BEGIN PUBLIC KEY-----\nMAYC\n-----END PUBLIC KEY-----";
+        let login = session(b"caching_sha2_password\0", &[(2, b"\x01\x04"), (4, cut_key)], (5, END));
+        assert_eq!(converse(Dialect::MySql, &login), None);
+        testkit::mutated::check(&samples, 10_000, |bytes| drop(converse(Dialect::MySql, bytes)));
+    }
+}

@@ -151,10 +151,13 @@ impl Connection {
             if header.is_some_and(|header| header.len() as usize > MESSAGE_BYTES_MAX) {
                 return Err(malformed("a message is too long"));
             }
-            match Message::parse(&mut self.socket.received).map_err(malformed)? {
-                Some(message) => return Ok(message),
-                None => self.socket.receive().await?,
+            // The parser would reserve the declared length at once.
+            if header.is_some_and(|header| (header.len() as usize) < self.socket.received.len())
+                && let Some(message) = Message::parse(&mut self.socket.received).map_err(malformed)?
+            {
+                return Ok(message);
             }
+            self.socket.receive().await?;
         }
     }
 }
