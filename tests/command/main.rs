@@ -32,8 +32,8 @@ mod releases;
 mod saved_runs;
 mod screens;
 mod store_files;
-mod suite_folders;
 mod store_output;
+mod suite_folders;
 mod terminal;
 mod verdicts;
 

@@ -5,7 +5,7 @@
 
 mod pages;
 mod transaction;
-mod written_texts;
+pub(super) mod written_texts;
 
 use std::cmp::Ordering;
 use std::net::{IpAddr, SocketAddr};

@@ -13,6 +13,7 @@ use base64::prelude::BASE64_STANDARD;
 use serde::de::IgnoredAny;
 
 use super::Description;
+use super::calls::written_texts;
 use super::shell::{self, Quotes};
 
 /// The placeholders whose values the author of the file has not written.
@@ -77,9 +78,7 @@ pub(super) fn fill(text: &str, values: &PlaceholderValues, escaping: Escaping) -
                 let quoted = quoted();
                 filled.push_str(&quoted[1..quoted.len() - 1]);
             }
-            Escaping::Json if serde_json::from_str::<IgnoredAny>(value).is_err() => {
-                filled.push_str(&quoted())
-            }
+            Escaping::Json if is_text_in_json(placeholder.name, value) => filled.push_str(&quoted()),
             Escaping::Pointer => filled.push_str(&value.replace('~', "~0").replace('/', "~1")),
             Escaping::Plain | Escaping::Form | Escaping::Json => filled.push_str(value),
         }
@@ -185,6 +184,12 @@ fn begins_with_a_path(text: &str, values: &PlaceholderValues) -> bool {
     value.is_some_and(|path| path.is_absolute() && path.exists())
 }
 
+/// Whether a value that stands for a whole value of JSON needs quotes. What a client writes is a number or a text, even `[1, 2]`.
+fn is_text_in_json(name: &str, value: &str) -> bool {
+    let is_written = ["value", "new", "expected"].contains(&name) && written_texts::has_anywhere(value);
+    (is_written && value.parse::<i64>().is_err()) || serde_json::from_str::<IgnoredAny>(value).is_err()
+}
+
 fn ends_in_a_string(json: &str) -> bool {
     json.replace(r"\\", "").replace(r#"\""#, "").matches('"').count() % 2 == 1
 }
@@ -214,6 +219,14 @@ mod tests {
         assert_eq!(filled("{other} {Key} { key } {key"), "{other} {Key} { key } {key");
         assert_eq!(placeholders("{shared:true}").count(), 0);
         assert_eq!(filled("{value:base64}"), "Nw==");
+    }
+
+    #[test]
+    fn a_written_text_stays_a_text_in_json() {
+        use vocabulary::{Key, Op, Value};
+        written_texts::record(&Op::Write { key: Key::new("json"), value: Value::Text("[7, 8]".into()) });
+        let values = ["value", "steps"].map(|name| (name.to_owned(), "[7, 8]".to_owned())).into();
+        assert_eq!(fill("[{value}, {steps}]", &values, Escaping::Json), r#"["[7, 8]", [7, 8]]"#);
     }
 
     #[test]

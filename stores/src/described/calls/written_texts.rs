@@ -12,7 +12,7 @@ use vocabulary::{Key, Op, Value};
 static TEXTS: Mutex<BTreeMap<Key, BTreeSet<String>>> = Mutex::new(BTreeMap::new());
 
 /// Call this before the call is sent. The padded and the empty values of workloads have their own rules.
-pub(super) fn record(op: &Op) {
+pub(in crate::described) fn record(op: &Op) {
     if let Op::Write { key, value } | Op::Cas { key, new: value, .. } = op
         && let Value::Text(text) = value
         && !text.is_empty()
@@ -24,4 +24,8 @@ pub(super) fn record(op: &Op) {
 
 pub(super) fn contains(key: &Key, text: &str) -> bool {
     TEXTS.lock().get(key).is_some_and(|texts| texts.contains(text))
+}
+
+pub(in crate::described) fn has_anywhere(text: &str) -> bool {
+    TEXTS.lock().values().any(|texts| texts.contains(text))
 }
