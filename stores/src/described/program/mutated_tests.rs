@@ -1,6 +1,6 @@
 //! No answer of a client program makes a call panic.
 
-use super::{meant, with_masked_messages};
+use super::meant;
 use crate::drivers::wire_test::every_op;
 
 #[test]
@@ -13,7 +13,7 @@ fn no_answer_of_a_client_program_panics() {
     ];
     testkit::mutated::check(&samples, 4000, |bytes| {
         crate::obstacle::of_program(&crate::obstacle::excerpt(&String::from_utf8_lossy(bytes)));
-        let Ok(answer) = serde_json::from_slice(bytes).map(with_masked_messages) else { return };
+        let Ok(answer) = serde_json::from_slice(bytes) else { return };
         every_op().iter().for_each(|op| drop(meant(&answer, op)));
     });
 }
