@@ -187,6 +187,8 @@ impl Nemesis {
         held.0.retain(|(_, other)| {
             !other.is_ambient() || std::mem::discriminant(other) == std::mem::discriminant(target)
         });
+        // Crash points can be armed for the next start of a node that is down.
+        held.0.retain(|(_, other)| !matches!((target, other), (Target::Trapped(_), Target::Down(_))));
         if !may_overlap && let Some(why) = target.processes().iter().find_map(|node| held.conflict(*node)) {
             return Err(NemesisError::Conflict(why));
         }

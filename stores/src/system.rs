@@ -318,6 +318,9 @@ pub trait System: Send + Sync {
         self.observe(node, timeout)
     }
 
+    /// Drops the answers of a node that [`System::observe`] would reuse, because its process has exited.
+    fn forget_answers(&self, _: NodeId) {}
+
     /// The members as this node lists them, whether it leads or not. `None` if it does not answer, or cannot be asked.
     fn listed_members<'a>(
         &'a self,

@@ -11,7 +11,7 @@ steps:
   - for-each: { N: "L, peers(L)" }
     do:
       - let: { V: V + 1000 }
-      - get: { at: N, key: marker, client: reader }
+      - get: { at: N, answered-by: any, key: marker, client: reader }
         optional: true
       - pause: N
         label: fault
@@ -45,7 +45,7 @@ matrix:
       size: 2+
     steps:
       - let: { F: first(peers(L)) }
-      - get: { at: F, key: marker, client: reader }
+      - get: { at: F, answered-by: any, key: marker, client: reader }
         optional: true
       - pause: F
         label: fault

@@ -16,7 +16,7 @@ procedures:
         until: V = base + 160 or not acked(small)
         do:
           - let: { V: V + 1 }
-          - put: { at: node, key: f, value: V, client: writer, as: small }
+          - put: { at: node, answered-by: any, key: f, value: V, client: writer, as: small }
       - call: large-writes-at
         with: { node: node, base: base, count: 48 }
 matrix:

@@ -24,7 +24,7 @@ steps:
             - for-each: { N: peers(half(L)) }
               do:
                 - let: { V: V + 1 }
-                - put: { at: N, key: marker, value: V, client: writer }
+                - put: { at: N, answered-by: any, key: marker, value: V, client: writer }
             - wait: 0.2 failovers
   - heal: all
     label: healed

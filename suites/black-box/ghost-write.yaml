@@ -18,7 +18,7 @@ steps:
   - let: { Seen: 0 }
   - for-each: { N: "L, peers(L)" }
     do:
-      - get: { at: N, key: ghost, client: reader, as: later }
+      - get: { at: N, answered-by: any, key: ghost, client: reader, as: later }
       - if: acked(later) and (reply(later) = 7 or reply(later) = [7])
         then:
           - let: { Seen: 1 }
@@ -29,7 +29,12 @@ steps:
     label: vanished
     then: []
   - if: acked(ghost_write)
-    label: acknowledged
+    label: no_effect
+    note: The write did not time out, because it was acknowledged without any follower. `raftcheck ask lost-writes` tests what that risks.
+    then: []
+  - if: failed(ghost_write)
+    label: no_effect
+    note: The write did not time out, because the store refused it.
     then: []
 matrix:
   - cell: followers-paused
@@ -49,7 +54,3 @@ matrix:
           en: The write that had timed out did not take effect in this run. It still can in another one
           zh: 本次运行中，超时的写入没有生效，但在其他情况下仍可能生效
           brief: { en: did not take effect, zh: 没有生效 }
-        acknowledged:
-          en: "The write did not time out: it was acknowledged without any follower"
-          zh: 写入没有超时：没有任何 follower 参与就被确认了
-          brief: { en: acknowledged without a follower, zh: 没有 follower 也被确认 }

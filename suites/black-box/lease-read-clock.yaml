@@ -15,9 +15,7 @@ steps:
     label: slow
   - call: hold-and-compare
     with: { node: L }
-  - if: not event(any, role, role = leader, since = fault)
-    label: not_replaced
-    then: []
+  - call: require-successor
   - heal: slow
   - heal: all
     label: healed
@@ -28,7 +26,3 @@ matrix:
       zh: leader 被隔离，且其时钟只有正常速度的二十分之一
       role: leader
       size: 2+
-      reports:
-        not_replaced:
-          en: No other node took over, so the old leader was never deposed
-          zh: 没有其他节点接任，所以旧 leader 并未被罢免

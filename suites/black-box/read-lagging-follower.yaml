@@ -7,6 +7,10 @@ scenario:
   zh: 在落后的 follower 上读，会读到旧值吗？
 steps:
   - let: { F: first(peers(L)) }
+  - if: proxies() != {}
+    label: no_effect
+    note: Clients reach the data only through a proxy, which decides where they read. Let `client` call the role that holds the data.
+    then: []
   - get: { at: F, key: marker, client: reader }
   - isolate: F
     label: fault

@@ -13,9 +13,7 @@ steps:
     label: fault
   - call: hold-and-compare
     with: { node: L }
-  - if: not event(any, role, role = leader, since = fault)
-    label: not_replaced
-    then: []
+  - call: require-successor
   - heal: all
     label: healed
 matrix:
@@ -25,8 +23,4 @@ matrix:
       zh: 客户端在已被隔离并替换的 leader 上读
       role: leader
       size: 2+
-      reports:
-        not_replaced:
-          en: No other node took over, so the old leader was never deposed
-          zh: 没有其他节点接任，所以旧 leader 并未被罢免
       race: true

@@ -16,10 +16,10 @@ procedures:
   flush:
     steps:
       - snapshot: { node: L, expect: any }
-        optional: true
+        optional: one-of
       - checkpoint: L
-        optional: true
-      - wait: 50ms
+        optional: one-of
+      - wait: 10ms
   restore:
     steps:
       - fault: { restore-backup: {} }
@@ -52,7 +52,7 @@ matrix:
       - kill: first(peers(L))
       - call: some-writes
       - call: back-up
-      - start: { node: crashed() }
+      - start: { node: crashed(), expect: any }
       - call: some-writes
       - call: restore
   - cell: deletes
@@ -64,12 +64,16 @@ matrix:
       brief: true
     workload: { kind: register, mix: { read: 5, write: 4, delete: 1 } }
     steps:
-      - put: { at: L, key: deleted, value: 1, client: writer }
+      - put: { at: L, key: deleted, value: 1, client: writer, as: written }
       # A backup may combine the last snapshot with what came after it.
       - snapshot: { node: L, expect: any }
         optional: true
       - call: some-writes
-      - delete: { at: L, key: deleted, client: writer }
+      - delete: { at: L, key: deleted, client: writer, as: removed }
+      - if: not (acked(written) and acked(removed))
+        label: no_effect
+        note: The store did not acknowledge both the write of the key and its deletion.
+        then: []
       - call: back-up
       - call: restore
       - call: some-writes
@@ -111,19 +115,28 @@ matrix:
       - fault: { disk-slow: { target: L, sync: 1ms, read: 100ms, limit: none } }
         label: slow
       - parallel:
-          - - call: back-up
+          # A short backup may miss every checkpoint. The last backup is the one that is restored.
+          - - repeat: 100
+              until: rewrote(L, backup) or elapsed(slow) >= 20s
+              do:
+                - wait: 200ms
+                - call: back-up
             - wait: 1ms
               label: copied
-          - - repeat: 100
+          - - repeat: 1000
               until: elapsed(copied) > 0s or elapsed(slow) >= 2s
               do: [call: flush]
             # A store with many files would take minutes at that speed.
             - heal: slow
             - fault: { disk-slow: { target: L, sync: 1ms, read: 3ms, limit: none } }
               label: less_slow
-            - repeat: 1000
+            - repeat: 10000
               until: elapsed(copied) > 0s or elapsed(slow) >= 30s
               do: [call: flush]
             - call: some-writes
             - heal: less_slow
+      - if: not rewrote(L, backup)
+        label: no_effect
+        note: The node rewrote none of its files during a backup. Check that `take-snapshot` or `checkpoint` under `actions` does that.
+        then: []
       - call: restore

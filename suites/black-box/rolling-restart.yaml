@@ -34,8 +34,14 @@ matrix:
       - fault: { network: { target: L, direction: outgoing, delay: 300ms } }
         label: lag
       - put: { at: L, key: marker, value: 2, client: writer, timeout: 2s }
+      - wait: 1ms
+        label: stopping
       - fault: { stop: { target: all, grace: 15s, then: kill } }
         label: fault
+      - if: elapsed(stopping) >= 15s
+        label: no_effect
+        note: A node had not exited 15 s after it was asked to stop, so it was killed. If SIGTERM does not stop it, write `stop` in the store file.
+        then: []
       - heal: lag
       - start: { node: others(L), expect: any }
         label: healed

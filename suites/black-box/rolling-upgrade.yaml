@@ -15,8 +15,8 @@ procedures:
         do:
           - if: crashed() = {}
             then:
-              - fault: { stop: { target: N, grace: 30s, then: kill, limit: none } }
-                label: fault
+              - call: stop-gracefully
+                with: { node: N }
               - start: { node: N, program: own, expect: any }
               - heal: fault
               - call: await-return
@@ -32,6 +32,12 @@ procedures:
       - call: upgrade-other-roles
       - call: upgrade
         with: { nodes: peers(L) }
+      # The clients may all have moved to the leader, and would then send nothing through the new version.
+      - if: peers(L) != {} and crashed() = {}
+        optional: true
+        then:
+          - put: { at: first(peers(L)), answered-by: any, key: passed-on, value: 1, client: writer }
+          - get: { at: L, answered-by: any, key: passed-on, client: checker }
       - call: upgrade
         with: { nodes: L }
 
@@ -55,8 +61,8 @@ procedures:
         do:
           - if: running(N)
             then:
-              - get: { at: N, key: swapped, client: checker }
-              - get: { at: N, key: deleted, client: checker }
+              - get: { at: N, answered-by: any, key: swapped, client: checker }
+              - get: { at: N, answered-by: any, key: deleted, client: checker }
 
   # The clients may all have moved to the leader, so no follower of the other version would pass their calls on.
   update-at-follower:
@@ -70,8 +76,8 @@ procedures:
   hand-over:
     takes: [node]
     steps:
-      - fault: { stop: { target: node, grace: 30s, then: kill, limit: none } }
-        label: fault
+      - call: stop-gracefully
+        with: { node: node }
       - call: read-at-successor
         with: { node: node }
       - heal: fault
@@ -252,13 +258,20 @@ matrix:
       - if: peers(L) - (peers(L) - Upgraded) != {}
         then:
           - let: { First: first(peers(L) - (peers(L) - Upgraded)) }
+      - call: stop-gracefully
+        with: { node: First }
       # Each start gets one change of a file further than the one before, so a migration is interrupted at each of its first steps.
-      - fault: { crash-at: { target: First, point: any, side: after, strikes: 12, during: recovery, limit: none } }
+      # A version that changes nothing in its start crashes at its first write.
+      - fault: { crash-at: { target: First, point: any, side: after, strikes: 12, limit: none } }
         label: crashes
-      - fault: { stop: { target: First, grace: 30s, then: kill, limit: none } }
-        label: fault
       - start: { node: First, program: own, expect: running }
       - heal: fault
+      - wait: ready(First)
+        within: 30s 10 failovers
+        else: []
+      - wait: write
+        within: 10 failovers
+        else: []
       - wait: ready(First)
         for: 500ms
         within: 30s 10 failovers
@@ -300,8 +313,8 @@ matrix:
         do:
           - if: crashed() = {} and Upgraded - N != Upgraded
             then:
-              - fault: { stop: { target: N, grace: 30s, then: kill, limit: none } }
-                label: fault
+              - call: stop-gracefully
+                with: { node: N }
               - start: { node: N, program: old, expect: any }
               - heal: fault
               - call: await-return

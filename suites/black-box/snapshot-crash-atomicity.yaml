@@ -19,7 +19,7 @@ steps:
 matrix:
   - cell: follower
     situation:
-      en: A follower is killed while it writes a snapshot
-      zh: 一个 follower 在写快照时被 kill
+      en: While the nodes take snapshots, a follower is killed right after it has created or renamed a file
+      zh: 节点生成快照期间，一个 follower 刚创建或重命名文件就被 kill
       role: follower
       size: 2+

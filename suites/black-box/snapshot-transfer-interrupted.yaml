@@ -31,7 +31,7 @@ steps:
 matrix:
   - cell: follower
     situation:
-      en: A follower is killed while it receives a snapshot
-      zh: 一个 follower 在接收快照时被 kill
+      en: A follower that needs a snapshot is killed right after it has created or renamed a file
+      zh: 一个需要快照的 follower 刚创建或重命名文件就被 kill
       role: follower
       size: 3+

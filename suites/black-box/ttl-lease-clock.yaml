@@ -66,7 +66,7 @@ matrix:
       # L must lead the shard of that key.
       - for-each: { N: primaries() }
         do:
-          - get: { at: N, key: at-risk, client: writer, as: asked }
+          - get: { at: N, answered-by: any, key: at-risk, client: writer, as: asked }
           - if: acked(asked)
             then:
               - let: { L: N }

@@ -17,9 +17,7 @@ steps:
       - - call: hold
       - - call: overwrite
           with: { node: L }
-  - if: not event(any, role, role = leader, since = fault)
-    label: not_replaced
-    then: []
+  - call: require-successor
   - wait: 0.5 failovers
   - call: queue-calls
     with: { node: L, value: 1 }
@@ -34,7 +32,3 @@ matrix:
       zh: leader 被暂停，在其他节点继续工作之后才恢复
       role: leader
       size: 2+
-      reports:
-        not_replaced:
-          en: No other node took over, so the old leader was never deposed
-          zh: 没有其他节点接任，所以旧 leader 并未被罢免

@@ -56,6 +56,7 @@ mod steps;
 mod stores;
 mod terminal;
 mod timeline;
+mod untested;
 mod up;
 mod written_commands;
 

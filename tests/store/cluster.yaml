@@ -27,6 +27,7 @@ actions:
   transfer-leader: { at: target, post: /take-over/now }
   add-member: { post: /raft/add, body: "{target}" }
   remove-member: { post: /raft/remove, body: "{target}" }
+  checkpoint: { post: /checkpoint/now }
   backup: { post: /backup/take }
   restore: { post: /backup/restore, failed: 421 }
 not-data: "{shared}/backup"

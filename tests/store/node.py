@@ -303,6 +303,10 @@ def post(function: str, key: str, value: object) -> tuple[int, object]:
         return OK, None
     if function == "backup":
         return back_up() if key == "take" else restore()
+    if function == "checkpoint":
+        with open(f"{DATA}/checkpoint", "w") as file:
+            file.write(str(RAFT.commit))
+        return OK, None
     if function == "mark":
         open(f"{DATA}/{key}", "w").close()
         return OK, None

@@ -101,7 +101,11 @@ impl ClusterControl for Cluster {
     }
 
     fn look(&self, node: NodeId, timeout: Duration) -> BoxFuture<'_, Option<View>> {
-        Box::pin(self.observe(node, timeout))
+        Box::pin(async move {
+            // An answer is worth nothing once the process that gave it has exited.
+            let process = self.node(node).ok()?.running()?;
+            self.observe(node, timeout).await.filter(|_| process.exit_status().is_none())
+        })
     }
 
     fn start_as(

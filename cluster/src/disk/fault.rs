@@ -91,6 +91,9 @@ impl Errors {
 pub struct DiskStats {
     /// Requests to write that came in.
     pub writes: u64,
+    /// Requests that have overwritten or cut off stored bytes, or have renamed or removed a file. A copy of the files may be torn by these.
+    /// The pages of a mapping do not count, because they arrive long after their change.
+    pub rewrites: u64,
     /// Requests to read that came in.
     pub reads: u64,
     /// Requests to sync a file or a directory that came in.

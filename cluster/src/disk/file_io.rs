@@ -66,6 +66,11 @@ pub(super) struct FileSync {
     has_extended: bool,
 }
 
+/// An append to a preallocated file replaces only zeros, and may repeat the beginning of its page.
+fn changes_stored_bytes(stored: &[u8], written: &[u8]) -> bool {
+    stored.iter().zip(written).any(|(old, new)| *old != 0 && old != new)
+}
+
 impl Core {
     /// Opens a file with the flags of open(2), and appends that to the reply.
     pub(super) fn open_file(&mut self, file: u64, flags: i32, reply: FuseReply) -> FuseReply {
@@ -94,6 +99,8 @@ impl Core {
         let is_misplaced = write.has(libc::O_APPEND) && self.io.grown_unnoticed.contains(&file);
         let offset = if is_misplaced { end } else { write.offset };
         let pages = pages_of(offset, write.size.into());
+        let is_rewrite =
+            changes_stored_bytes(&self.store.file(file)?.now().read(offset, write.size.into()), data);
         if write.has(libc::O_DIRECT) {
             self.store.evict(file, pages.clone());
             self.store_bytes(file, offset, data)?;
@@ -102,6 +109,7 @@ impl Core {
             self.store_bytes(file, offset, data)?;
             self.note_cached(file, pages);
         }
+        self.stats.rewrites += u64::from(is_rewrite);
         // With direct I/O, the kernel leaves the sync of such a write to the file system.
         if self.io.mode() == IoMode::Direct && write.has(libc::O_DSYNC) {
             let kind = if write.has(libc::O_SYNC) { SyncKind::Full } else { SyncKind::Data };
@@ -278,5 +286,11 @@ mod tests {
             };
             assert_eq!([error_of(0, 1), error_of(1, 0)], [0, refusal]);
         }
+    }
+
+    #[test]
+    fn only_a_write_that_changes_stored_bytes_is_a_rewrite() {
+        let stored: [&[u8]; 4] = [b"", b"ab\0", b"ab", b"ax"];
+        assert_eq!(stored.map(|stored| changes_stored_bytes(stored, b"abc")), [false, false, false, true]);
     }
 }

@@ -218,7 +218,7 @@ impl Core {
                 _ => Err(Errno::EINVAL),
             },
             op::SYMLINK | op::MKNOD | op::MKDIR | op::CREATE | op::TMPFILE => self.create(request, creator),
-            op::UNLINK => self.store.unlink(node, body.name()?, now).map(|()| FuseReply::default()),
+            op::UNLINK => self.store.unlink(node, body.name()?, now).map(|()| self.rewritten()),
             op::RMDIR => self.store.remove_directory(node, body.name()?, now).map(|()| FuseReply::default()),
             op::RENAME => {
                 let to = body.u64()?;
@@ -348,7 +348,13 @@ impl Core {
             libc::RENAME_EXCHANGE => Existing::Exchange,
             _ => return Err(Errno::EINVAL),
         };
-        self.store.rename(from, to, existing, now).map(|()| FuseReply::default())
+        self.store.rename(from, to, existing, now).map(|()| self.rewritten())
+    }
+
+    /// Counts a request that has taken a file away from its name, and returns the reply to it.
+    fn rewritten(&mut self) -> FuseReply {
+        self.stats.rewrites += 1;
+        FuseReply::default()
     }
 
     fn open_directory(&mut self, node: u64) -> Result<FuseReply> {
@@ -400,7 +406,9 @@ impl Core {
 
     fn set_attributes(&mut self, node: u64, set: SetAttributes, now: SystemTime) -> Result<FuseReply> {
         if let Some(size) = set.size {
+            let shrinks = self.store.file(node).is_ok_and(|file| size < file.now().size());
             self.store.truncate(node, size, now)?;
+            self.stats.rewrites += u64::from(shrinks);
         }
         self.store.change_inode(node, |inode| {
             inode.mode = set.mode.map_or(inode.mode, |mode| mode & 0o7777);

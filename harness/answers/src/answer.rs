@@ -186,9 +186,12 @@ pub struct Numbers {
     /// Whether the store file allows the loss: with `converges`, a register may end with the older write of another client.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_loss_allowed: bool,
-    /// Whether the proof of the loss is about a write that was read, and never acknowledged.
+    /// Whether some of the lost writes were read, and never acknowledged.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub is_loss_only_read: bool,
+    /// Whether the writes are committed transactions.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub are_transactions: bool,
     /// If the store is a queue, its messages count as the writes, and this has the rest.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub messages: Option<Messages>,
@@ -248,6 +251,7 @@ impl Numbers {
             has_diverged,
             is_loss_allowed,
             is_loss_only_read: self.is_loss_only_read,
+            are_transactions: self.are_transactions,
             messages,
             missed_writes,
             ..Self::default()

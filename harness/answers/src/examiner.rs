@@ -191,13 +191,6 @@ impl Examiner {
             control,
         };
         verdict::decide(&mut answer, seen, yardstick);
-        if let Some(numbers) = &mut answer.numbers {
-            numbers.is_loss_only_read =
-                judge::proof::is_loss_only_read(&judgement.judged.checks, &judgement.recorded.history);
-        }
-        if answer.verdict != AnswerVerdict::Unsafe {
-            remove_data(directory);
-        }
         // A violation stands even if the harness failed after it.
         if !has_own_violation(&answer, control)
             && let Some(failure) = judgement.judged.failure()
@@ -239,7 +232,6 @@ impl Bench {
         intensify(&mut suite);
         let judgement =
             self.run(&suite, rows::control()?.text, String::new(), runs::random_seed(), Demands::control())?;
-        remove_data(&judgement.judged.directory);
         let control = control_of(&judgement)?;
         saved.controls.push(control.clone());
         saved.write(&self.out, &self.runner);
@@ -273,15 +265,6 @@ impl Bench {
 
 fn asked_level(suite: &Suite) -> Option<Level> {
     TransactionOptions::of(&suite.workload.settings).level
-}
-
-/// Deletes the data directories of a run's nodes.
-/// Stores preallocate their logs, so the data of a whole profile would take gigabytes. No verdict and no page needs it.
-fn remove_data(run: &Path) {
-    let nodes = RunDir::open(run).and_then(|dir| dir.node_dirs()).unwrap_or_default();
-    for (_, folder) in nodes {
-        let _ = std::fs::remove_dir_all(folder.join("data"));
-    }
 }
 
 /// Raises the load, within the limits of the store file, and puts it on one key.
@@ -364,8 +347,8 @@ fn limits(fitted: &Fitted) -> Vec<Bilingual> {
         notes.push(Bilingual::new(|language| {
             localized!(
                 language,
-                "存储文件没有 `leader`，所以故障作用于任意一个节点。",
-                "The store file has no `leader`, so the fault hit an arbitrary node."
+                "存储文件没有 `leader`，所以把第一个节点当作 leader。",
+                "The store file has no `leader`, so the first node stood in for the leader."
             )
         }));
     }

@@ -85,8 +85,6 @@ fn begins_with_node(target: &str) -> bool {
 /// The writes that the store has acknowledged during a fault of syncs, in which its target has made no sync.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct UnsyncedWrites {
-    /// The id of the fault.
-    pub(crate) fault: u64,
     pub(crate) nodes: String,
     pub(crate) writes: u64,
 }
@@ -106,6 +104,6 @@ impl UnsyncedWrites {
         let writes =
             within.filter(|call| call.acknowledged().is_some_and(|done| done.time < end)).count() as u64;
         let nodes = disks.nodes.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-        (meets_every_sync && writes > 0).then_some(Self { fault: entry.id.0, nodes, writes })
+        (meets_every_sync && writes > 0).then_some(Self { nodes, writes })
     }
 }

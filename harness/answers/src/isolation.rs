@@ -2,13 +2,13 @@
 //!
 //! Invariant: an anomaly that the promise allows is reported, and fails nothing. Only the check `isolation` decides the verdict.
 
+use std::borrow::Cow;
 use std::time::{Duration, Instant};
 
 use checker::params::Param;
-use checker::properties::Harm;
-use checker::properties::names::ISOLATION;
+use checker::properties::names::{ISOLATION, LOST_COMMITS};
 use checker::transactions::{self, Anomaly, Fate, Transactions};
-use checker::verdict::{Budget, Counterexample, counted};
+use checker::verdict::{Budget, Counterexample, Verdict, counted};
 use judge::{JudgeLimits, Judgement};
 use report::document::{Document, Text};
 use serde::{Deserialize, Serialize};
@@ -18,6 +18,16 @@ use suite::{Bilingual, Language, localized};
 use crate::answer::Answer;
 
 const SURVEY_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// The verdict of `lost-commits`, also if `isolation` has judged that in its place.
+pub(crate) fn verdict_on_loss(judgement: &Judgement) -> Option<Cow<'_, Verdict>> {
+    let check = |name| judgement.judged.checks.iter().find(|check| check.name == name);
+    if let Some(check) = check(LOST_COMMITS) {
+        return Some(Cow::Borrowed(&check.verdict));
+    }
+    check(ISOLATION)?;
+    judgement.recorded.lost_commits(&judgement.plan.suite).map(Cow::Owned)
+}
 
 /// The isolation of one run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,7 +60,7 @@ pub struct ProvenAnomaly {
 impl IsolationReport {
     /// `None` unless the run has committed transactions, and their levels were decided in time.
     pub(crate) fn new(judgement: &Judgement) -> Option<Self> {
-        let Judgement { plan, recorded, judged, .. } = judgement;
+        let Judgement { plan, recorded, .. } = judgement;
         let check = plan.suite.checks.iter().find(|used| used.check == ISOLATION)?;
         let Some(Param::Text(promised)) = check.settings.0.get("level") else { return None };
         let history = recorded.calls_for(ISOLATION, &plan.suite);
@@ -62,10 +72,8 @@ impl IsolationReport {
         let budget = Budget { expired: &expired, memory_bytes: JudgeLimits::default().memory };
         let survey = transactions::survey(&all, objects, &budget).ok()?;
 
-        let lost = judged.checks.iter().find_map(|check| match &check.verdict {
-            checker::verdict::Verdict::Violated(proof) if check.harm() == Harm::LostWrite => Some(proof),
-            _ => None,
-        });
+        let verdict = verdict_on_loss(judgement);
+        let lost = if let Some(Verdict::Violated(proof)) = verdict.as_deref() { Some(proof) } else { None };
         let lost_name = Bilingual::new(|language| localized!(language, "提交丢失", "lost commit"));
         // The proof of a loss names its key and its value, and refers to no transaction.
         let loss = |proof| ProvenAnomaly {

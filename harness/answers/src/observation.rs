@@ -7,11 +7,10 @@ use std::path::Path;
 
 use checker::history::Recording;
 use checker::properties::Deliveries;
-use checker::properties::names::{CONVERGES, DELIVERY, ISOLATION, LOST_COMMITS, STALE_READ};
+use checker::properties::names::{CONVERGES, DELIVERY, ISOLATION, STALE_READ};
 use checker::properties::{self, Harm};
 use checker::verdict::Verdict;
 use judge::{Check, Covered, Item, Judgement, NODES_STAY_UP, RECOVERS, Recovery, Required};
-use nemesis::target::Effect;
 use rundir::exits::ExitExcuse;
 use rundir::{Nanos, Phase, RunRecord, StepAction, StepRecord, StepStatus};
 use suite::scenario::{FAULT, HEALED, MAJORITY_ALONE, NO_EFFECT};
@@ -20,7 +19,7 @@ use suite::{Bilingual, ProgressKind};
 use crate::NS_PER_MS;
 use crate::answer::{KeyOutage, Messages, Numbers, Speed, Violation};
 use crate::injected::{self, UnsyncedWrites};
-use crate::isolation::IsolationReport;
+use crate::isolation::{IsolationReport, verdict_on_loss};
 use crate::nodes;
 use crate::service::{FaultTimes, ObservedOutage};
 use judge::NotTested;
@@ -51,6 +50,8 @@ pub(crate) struct Observation {
     pub(crate) notes_on_nodes: Vec<Bilingual>,
     /// Why the run says nothing about the fault.
     pub(crate) no_fault: Option<NotTested>,
+    /// What did not come about, although the scenario has come to its fault. Damage still counts then.
+    pub(crate) missed_situation: Option<NotTested>,
     /// The proof that harm to the clients would have been seen, or why there is none.
     pub(crate) covered: Result<Covered, NotTested>,
     pub(crate) fault_evidence: Vec<String>,
@@ -93,6 +94,7 @@ impl Observation {
             is_node_in_doubt: false,
             notes_on_nodes: Vec::new(),
             no_fault: None,
+            missed_situation: None,
             covered,
             fault_evidence: Vec::new(),
             labels: Vec::new(),
@@ -119,7 +121,6 @@ impl Observation {
         let early_ages = stale_reads.filter(|read| read.returned < fault_from).map(|read| read.age_ns);
         let covered = judged.exercised.covers(&Required::no_harm_to_clients(judged));
         let late = recorded.record.as_ref().and_then(nodes::late_recovery);
-        let unsynced = UnsyncedWrites::new(judgement);
         let mut observation = Self {
             violations: judged
                 .checks
@@ -138,8 +139,9 @@ impl Observation {
                 .flat_map(|record| &record.silent)
                 .any(judge::is_in_doubt),
             notes_on_nodes: recorded.record.iter().flat_map(nodes::doubts).collect(),
-            no_fault: no_fault(judgement, unsynced.as_ref()),
-            unsynced,
+            no_fault: no_fault(judgement),
+            missed_situation: missed_situation(judgement),
+            unsynced: UnsyncedWrites::new(judgement),
             isolation: IsolationReport::new(judgement),
             fault_evidence: fault_evidence(judgement),
             labels,
@@ -252,7 +254,11 @@ fn violation(
     })
 }
 
-fn no_fault(judgement: &Judgement, unsynced: Option<&UnsyncedWrites>) -> Option<NotTested> {
+fn missed_situation(judgement: &Judgement) -> Option<NotTested> {
+    judgement.judged.exercised.omission_of(&Item::Situation).map(|omission| omission.reason)
+}
+
+fn no_fault(judgement: &Judgement) -> Option<NotTested> {
     let Judgement { judged, recorded, .. } = judgement;
     // A cluster that does not come up after a fault in its first start is an answer.
     let is_start_undecided = recorded.record.as_ref().is_some_and(|record| record.undecided_start.is_some());
@@ -272,20 +278,10 @@ fn no_fault(judgement: &Judgement, unsynced: Option<&UnsyncedWrites>) -> Option<
         };
         return Some(NotTested::NoEffect { why });
     }
-    if let Some(step) = labelled(judgement, NO_EFFECT).next() {
-        let why = step.note.clone().unwrap_or_else(|| step.text());
-        return Some(NotTested::NoEffect { why });
-    }
-    // That a fault of syncs has met none is an answer, if the store has acknowledged writes meanwhile.
-    let is_answered = |id| unsynced.is_some_and(|unsynced| id == Some(unsynced.fault));
-    // A version that changes no file in its start has no migration to interrupt. A note says so.
-    let is_migration =
-        |kind: &str| kind == rundir::CRASH_AT && !judgement.plan.suite.system.programs.is_empty();
-    for span in recorded.faults.spans.iter().filter(|span| !is_answered(span.id) && !is_migration(&span.kind))
-    {
-        if let Some(Effect::None(why)) = span.undone.as_ref().map(|undone| &undone.effect) {
-            return Some(NotTested::NoEffect { why: format!("{} {}: {why}", span.kind, span.target) });
-        }
+    // What goes wrong after a preparation that has failed says nothing about the fault.
+    let fault_from = fault_window(judgement).map_or(Nanos::MAX, |window| window.from);
+    if labelled(judgement, NO_EFFECT).any(|step| step.t < fault_from) {
+        return missed_situation(judgement);
     }
     if judged.missed.is_some() || fault_window(judgement).is_none() {
         return Some(NotTested::NoEffect { why: judged.headline.clone() });
@@ -331,6 +327,7 @@ fn numbers(
     let mut numbers = Numbers {
         checked_writes: anomalies.map_or(0, |anomalies| anomalies.checked_updates),
         lost_writes,
+        is_loss_only_read: lost_writes > Some(0) && is_loss_only_read(judgement, lost_writes),
         has_diverged,
         is_loss_allowed: lost_writes > Some(0) && !judgement.judged.checks.iter().any(forbids_loss),
         missed_writes: anomalies.and_then(|anomalies| NonZeroU64::new(anomalies.missed_updates)),
@@ -338,11 +335,9 @@ fn numbers(
         leader_changes: recorded.record.as_ref().and_then(|record| leader_changes(record, window)),
         ..Numbers::default()
     };
-    // Only the check counts the updates within transactions.
-    if let (0, Some(Verdict::Holds(coverage))) =
-        (numbers.checked_writes, check(judgement, LOST_COMMITS).map(|check| &check.verdict))
-    {
-        numbers.checked_writes = if check(judgement, ISOLATION).is_some() { coverage.examined } else { 0 };
+    if check(judgement, ISOLATION).is_some() {
+        numbers.are_transactions = true;
+        numbers.checked_writes = lost_writes.map_or(0, |_| commits(judgement));
     }
     if let Some(delivery) = check(judgement, DELIVERY)
         && let Some(Deliveries { acknowledged, lost, excused, duplicates }) = recorded.deliveries()
@@ -395,11 +390,24 @@ fn leader_changes(record: &RunRecord, window: FaultWindow) -> Option<u64> {
     Some(successors.filter(|leader| leader.at >= window.from).count() as u64)
 }
 
+/// The number of committed transactions that have written something.
+fn commits(judgement: &Judgement) -> u64 {
+    let history = judgement.recorded.calls_for(ISOLATION, &judgement.plan.suite);
+    history.operations().filter(|call| call.reply().is_some() && workloads::is_write(call.op)).count() as u64
+}
+
+/// Whether some of the `lost` writes may have been read, and never acknowledged.
+fn is_loss_only_read(judgement: &Judgement, lost: Option<u64>) -> bool {
+    let Judgement { judged, recorded, plan, .. } = judgement;
+    judge::proof::is_loss_only_read(&judged.checks, &recorded.history)
+        || lost_writes(judgement, recorded.anomalies_of_acknowledged(&plan.suite).as_ref()) < lost
+}
+
 /// The number of lost writes, or `None` if the run cannot tell.
 /// The count follows the verdict of `lost-commits`, so the two never disagree.
 pub(crate) fn lost_writes(judgement: &Judgement, anomalies: Option<&properties::Anomalies>) -> Option<u64> {
-    if let Some(check) = check(judgement, LOST_COMMITS) {
-        return match check.verdict {
+    if let Some(verdict) = verdict_on_loss(judgement) {
+        return match *verdict {
             Verdict::Holds(_) => Some(0),
             Verdict::Violated(_) => Some(anomalies.map_or(0, |found| found.lost_updates).max(1)),
             Verdict::Inconclusive(_) => None,

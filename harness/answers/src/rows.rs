@@ -64,3 +64,6 @@ fn of_file(file: &str, text: &'static str) -> Result<Vec<Row>, Failure> {
     };
     Ok(outline.situations.iter().map(row).collect())
 }
+
+#[cfg(test)]
+mod tests;

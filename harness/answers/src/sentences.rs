@@ -225,6 +225,13 @@ fn losses(numbers: &Numbers, language: Language) -> String {
                  so a delay cannot be told from a loss there."
             )
         }
+        Some(0) if numbers.are_transactions => {
+            localized!(
+                language,
+                "没有丢失提交（检查了 {checked} 个）。",
+                "No commit was lost ({checked} checked)."
+            )
+        }
         Some(0) => localized!(
             language,
             "没有丢失已确认的写入（检查了 {checked} 个）。",

@@ -41,7 +41,7 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
     let has_majority_stayed_down = has_majority_stayed_down(&seen, yardstick);
     let data = data(answer, &seen);
     let service = service(&seen, yardstick);
-    let has_fault = seen.no_fault.is_none();
+    let has_fault = seen.no_fault.is_none() && seen.missed_situation.is_none();
     let is_covered = seen.covered.is_ok();
     answer.verdict = if !answer.violations.is_empty() {
         AnswerVerdict::Unsafe
@@ -50,6 +50,9 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
         AnswerVerdict::NotTested
     } else if needs_operator {
         AnswerVerdict::NeedsOperator
+    } else if seen.missed_situation.is_some() {
+        answer.not_tested = seen.missed_situation;
+        AnswerVerdict::NotTested
     } else if may_freeze_decide(&seen, yardstick) {
         answer.not_tested =
             Some(judge::NotTested::Undecided { why: judge::describe_freeze(seen.frozen_ms * NS_PER_MS) });
@@ -63,6 +66,7 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
             }
         }
     };
+    answer.notes.extend(seen.unsynced.as_ref().map(without_sync));
     if answer.verdict == AnswerVerdict::NotTested {
         answer.is_node_in_doubt = seen.is_node_in_doubt;
         // The checks of the data have their verdicts, even if the outage has none.
@@ -80,10 +84,6 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
     if has_majority_stayed_down {
         note_wait_for_majority(answer);
         answer.is_wait_cut_short = stall != Some(Stall::SlowRecovery);
-    }
-    if let Some(unsynced) = &seen.unsynced {
-        answer.notes.push(without_sync(unsynced));
-        answer.brief_notes.push(Bilingual::new(|language| localized!(language, "没有 sync", "no sync")));
     }
     if !seen.notes_on_nodes.is_empty() {
         answer.brief_notes.push(Bilingual::new(|language| {
@@ -136,9 +136,9 @@ fn without_sync(UnsyncedWrites { nodes, writes, .. }: &UnsyncedWrites) -> Biling
     Bilingual::new(|language| {
         localized!(
             language,
-            "存储确认了 {writes} 个写入，而 {nodes} 没有做任何 sync，所以不受这个故障影响。没有 sync 的写入在断电时可能丢失。",
-            "The store acknowledged {counted} without a sync at {nodes}, so this fault cannot affect it. \
-             A power failure can lose writes that were not synced."
+            "存储确认了 {writes} 个写入，而 {nodes} 没有做任何 sync，所以这个故障没有触及它。没有 sync 的写入在断电时可能丢失，关于断电的问题会测试这一点。",
+            "The store acknowledged {counted} without a sync at {nodes}, so the fault did not reach it. \
+             A power failure can lose writes that were not synced, which the questions about power failures test."
         )
     })
 }

@@ -6,8 +6,10 @@ use std::time::{Duration, Instant};
 
 use checker::history::Recording;
 use checker::history::{Key, Operation, Outcome};
-use checker::properties::{Anomalies, Deliveries, Run, count_anomalies_with, count_deliveries};
-use checker::verdict::Budget;
+use checker::params::{Param, Params};
+use checker::properties::names::{ISOLATION, LOST_COMMITS};
+use checker::properties::{self, Anomalies, Deliveries, Run, count_anomalies_with, count_deliveries};
+use checker::verdict::{Budget, Verdict};
 use rundir::Nanos;
 use suite::{ProgressKind, Suite};
 
@@ -19,9 +21,29 @@ const COUNTING_TIMEOUT: Duration = Duration::from_secs(60);
 impl RecordedRun {
     /// The lost updates and the stale reads of the whole run. `None` if not all of the history could be examined.
     pub fn anomalies(&self, suite: &Suite) -> Option<Anomalies> {
-        let history = self.calls_for(checker::properties::names::LOST_COMMITS, suite);
+        self.anomalies_with(suite, &suite.loss_settings())
+    }
+
+    /// Likewise, but a write that was only read, and never acknowledged, does not count as lost.
+    pub fn anomalies_of_acknowledged(&self, suite: &Suite) -> Option<Anomalies> {
+        let mut settings = suite.loss_settings();
+        settings.0.insert("updates".to_owned(), Param::Text("acknowledged".to_owned()));
+        self.anomalies_with(suite, &settings)
+    }
+
+    fn anomalies_with(&self, suite: &Suite, settings: &Params) -> Option<Anomalies> {
+        let history = self.calls_for(LOST_COMMITS, suite);
         self.count(|run, budget| {
-            count_anomalies_with(&Run { history: &history, ..*run }, &suite.loss_settings(), budget).ok()
+            count_anomalies_with(&Run { history: &history, ..*run }, settings, budget).ok()
+        })
+    }
+
+    /// The verdict of `lost-commits` on the transactions. `isolation` includes that check, but does not report it apart.
+    pub fn lost_commits(&self, suite: &Suite) -> Option<Verdict> {
+        let history = self.calls_for(ISOLATION, suite);
+        let judge = properties::find(LOST_COMMITS)?.judge;
+        self.count(|run, budget| {
+            Some(judge(&Run { history: &history, ..*run }, &suite.loss_settings(), budget))
         })
     }
 
@@ -80,5 +102,39 @@ impl RecordedRun {
             within.map(|call| Some(call.acknowledged()?.time - call.invoked.time)).collect();
         latencies.sort_unstable_by_key(|latency| latency.unwrap_or(Nanos::MAX));
         latencies
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use checker::history::{Op, ProcessId, Recorder, Reply, Value};
+    use rundir::{Phase, PhaseRecord, RunRecord};
+
+    use super::*;
+
+    #[test]
+    fn a_lost_write_that_was_only_read_is_not_counted_among_the_acknowledged_ones() {
+        let write = |key| Op::Write { key: Key::new(key), value: Value::Int(1) };
+        let read = |key, value| (Op::Read { key: Key::new(key) }, Outcome::Ok(Reply::Value(value)));
+        let calls = [
+            (write("a"), Outcome::Unknown(String::new())),
+            read("a", Value::Int(1)),
+            (write("b"), Outcome::Ok(Reply::Done)),
+            read("a", Value::Nil),
+            read("b", Value::Nil),
+        ];
+        let mut recorder = Recorder::default();
+        for (at, (op, outcome)) in (0..).zip(calls) {
+            recorder.invoke(at, ProcessId(at), None, op).unwrap();
+            recorder.complete(at, ProcessId(at), None, outcome).unwrap();
+        }
+        let phases = vec![PhaseRecord { phase: Phase::FinalReads, at: 3, events: 6 }];
+        let record = Some(RunRecord { phases, ..RunRecord::empty() });
+        let run = RecordedRun { history: recorder.finish(), record, ..RecordedRun::default() };
+        let text =
+            "version: 1\nname: s\nsystem: { use: raftkv }\nworkload: { kind: register }\nduration: 9s\n";
+        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        let counts = [run.anomalies(&suite), run.anomalies_of_acknowledged(&suite)];
+        assert_eq!(counts.map(|found| found.unwrap().lost_updates), [2, 1]);
     }
 }

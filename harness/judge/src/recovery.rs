@@ -27,7 +27,7 @@ pub use self::absent_nodes::{describe_silence, is_in_doubt};
 pub(crate) use self::absent_nodes::{failed_restarts, unexplained_refusals};
 use super::evidence::RecordedRun;
 use super::judged::{Check, Expected};
-use super::{NODES_STAY_UP, RECOVERS, expected, processes, undecided, violated};
+use super::{NODES_STAY_UP, RECOVERS, expected, processes, stated, undecided, violated};
 
 /// The most characters of a node's answer in a remark.
 const ANSWER_LENGTH_MAX: usize = 200;
@@ -124,6 +124,7 @@ pub(super) fn always(suite: &Suite, recorded: &RecordedRun) -> Vec<Check> {
         checks.push(check(RECOVERS, undecided(visible(why).into_owned())));
     }
     checks.push(check(NODES_STAY_UP, processes::stay_up(suite, record)));
+    stated::add_of_every_run(suite, &recorded.steps, &mut checks);
     checks
 }
 

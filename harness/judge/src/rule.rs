@@ -6,12 +6,12 @@
 use checker::history::Recording;
 use checker::verdict::{Evidence, Verdict};
 use rundir::{PointName, RunRecord, Stage, StepRecord, StepStatus};
-use script::rule::{NO_EFFECT, REACHED, Rule};
+use script::rule::{REACHED, Rule};
 use serde::{Deserialize, Serialize};
 use suite::Suite;
 use util::exit::Exit;
 
-use crate::{Check, Judged, RecordedRun, clause};
+use crate::{Check, Item, Judged, RecordedRun, clause};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RuleVerdict {
@@ -72,19 +72,20 @@ pub(super) fn add(suite: &Suite, recorded: &RecordedRun, judged: &mut Judged) {
 }
 
 fn outcome(rule: &Rule, recorded: &RecordedRun, judged: &Judged) -> RuleOutcome {
-    let done = |label: &str| {
-        judged.steps.iter().find(|step| step.came == StepStatus::Done && step.label.as_deref() == Some(label))
-    };
-    let is_reached = done(REACHED).is_some();
+    let is_reached = judged
+        .steps
+        .iter()
+        .any(|step| step.came == StepStatus::Done && step.label.as_deref() == Some(REACHED));
     if is_reached && judged.checks.iter().any(|check| shows_breach(check, rule, &recorded.history)) {
         return RuleOutcome::Broken;
     }
     let reason = |step: &StepRecord| step.note.clone().unwrap_or_else(|| step.text());
-    let missed = judged.steps.iter().find(|step| step.came == StepStatus::Missed);
+    let missed = judged.steps.iter().find(|step| step.came == StepStatus::Missed).map(reason);
+    let situation = judged.exercised.omission_of(&Item::Situation).map(|omission| omission.to_string());
     let why = if judged.checks.iter().any(Check::is_violated) {
         "its scenario has met another violation".to_owned()
-    } else if let Some(step) = missed.or(done(NO_EFFECT)).filter(|_| !judged.is_void()) {
-        reason(step)
+    } else if let Some(why) = missed.or(situation).filter(|_| !judged.is_void()) {
+        why
     } else if judged.exit != Exit::AsExpected {
         judged.headline.clone()
     } else if rule.cuts_log && !recorded.record.as_ref().is_some_and(has_crashed_at_cut) {

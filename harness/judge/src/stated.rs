@@ -7,13 +7,28 @@ use rundir::StepRecord;
 use script::model::Verb;
 use suite::Suite;
 
-use crate::{Check, expected, violated};
+use crate::{Check, NODES_STAY_UP, RECOVERS, expected, violated};
 
-/// Adds them to `checks`. A violation that a check has found by itself stays.
+/// The checks that no suite names, and that are judged after the others.
+const OF_EVERY_RUN: [&str; 2] = [RECOVERS, NODES_STAY_UP];
+
+/// Adds those of the checks that a suite can name.
 pub(super) fn add(suite: &Suite, taken: &[StepRecord], checks: &mut Vec<Check>) {
+    add_where(suite, taken, checks, |check| !OF_EVERY_RUN.contains(&check));
+}
+
+pub(super) fn add_of_every_run(suite: &Suite, taken: &[StepRecord], checks: &mut Vec<Check>) {
+    add_where(suite, taken, checks, |check| OF_EVERY_RUN.contains(&check));
+}
+
+/// A violation that a check has found by itself stays.
+fn add_where(suite: &Suite, taken: &[StepRecord], checks: &mut Vec<Check>, is_wanted: fn(&str) -> bool) {
     let Some(script) = &suite.script else { return };
     script.walk(&mut |step| {
         let Verb::Violation { check, proof, .. } = &step.verb else { return };
+        if !is_wanted(check) {
+            return;
+        }
         let Some(at) = taken.iter().position(|record| record.line == step.line && record.step == step.text)
         else {
             return;

@@ -184,7 +184,6 @@ impl Trial {
             [self.system.startup(), self.facts.recovery].into_iter().flatten().fold(RECOVERY, Duration::max);
         self.cluster.start(node).await.map_err(|error| error.to_string())?;
         let spec = self.cluster.spec(node).ok_or_else(|| format!("there is no node {node}"))?;
-        // An ordinary observation may reuse the answer that a command gave before the kill.
         while self.system.observe_fresh(&spec, ANSWER_LIMIT).await.is_none() {
             if let Some(ended) = self.cluster.describe_exit(node) {
                 return Err(format!(

@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use checker::history::{Key, Op, Reply, Value};
 
-use super::calls::{Aim, Fit, Round};
+use super::calls::{Aim, Clients, Fit, Round};
 use super::leases;
 
 /// The calls of one workload.
@@ -142,6 +142,19 @@ impl Group {
     /// Whether a replica may answer [`Self::follow_up`] from an earlier state.
     pub(super) fn may_lag(self) -> bool {
         !matches!(self, Group::Lock | Group::Ids)
+    }
+
+    /// Whether [`Self::first`] leaves data that stays until somebody changes it.
+    pub(super) fn lasts(self) -> bool {
+        !matches!(self, Group::Lock | Group::Lease | Group::Ids | Group::Echo)
+    }
+
+    /// Whether the answer to [`Self::follow_up`] shows the first call of this round.
+    pub(super) fn shows_first(self, round: i64, answer: &Value, clients: &Clients) -> bool {
+        match self {
+            Group::Counter => matches!(answer, Value::Int(sum) if sum >= clients.possible_sums().start()),
+            _ => has_first_value(answer, round),
+        }
     }
 
     /// Makes all calls of the group.

@@ -6,14 +6,14 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use checker::history::{Op, Outcome, Reply, Value};
+use checker::history::{Op, Outcome, Reply};
 use stores::ids::list;
 use stores::system::NodeId;
 
 use super::calls::{Clients, NodeClient};
 use super::pace::back_off;
 use super::report::{call, meant};
-use super::script::{self, Group};
+use super::script::Group;
 
 /// The rounds of each shard begin at a multiple of this. Each reader has its own, because a dequeue removes what it returns.
 const ROUNDS: i64 = 20_000;
@@ -122,10 +122,7 @@ impl<'a> Sharing<'a> {
             (Group::Lock, Reply::Value(token)) if answer <= token => false,
             // Ids need no shared data, and a lock may expire at any time.
             (Group::Ids | Group::Lock, _) => return Seen::Unknown,
-            (Group::Counter, _) => {
-                matches!(answer, Value::Int(sum) if sum >= self.clients.possible_sums().start())
-            }
-            _ => script::has_first_value(answer, probe.round),
+            (group, _) => group.shows_first(probe.round, answer, self.clients),
         };
         if is_present { Seen::Present } else { Seen::Absent(done.outcome) }
     }

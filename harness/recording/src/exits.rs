@@ -28,6 +28,8 @@ const REPORT_TIMEOUT: Duration = Duration::from_secs(2);
 /// When a node may exit by itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ExpectedExit {
+    /// As long as it has not answered, and only for a cause: the step with this ticket started it, and expects it to come up.
+    MustStart(u64),
     /// As long as it has not answered: the step with this ticket started it, and it may refuse.
     Started(u64),
     /// As long as it has not answered, after a step that did not wait for that. This many processes of the cluster had ended by then.
@@ -41,6 +43,7 @@ pub(super) enum ExpectedExit {
 impl From<ExpectedExit> for AllowedExit {
     fn from(expected: ExpectedExit) -> Self {
         match expected {
+            ExpectedExit::MustStart(_) => Self::AtStartForCause,
             ExpectedExit::Started(_) | ExpectedExit::BeforeAnswer(_) => Self::AtStart,
             ExpectedExit::Always => Self::Always,
             ExpectedExit::Removed => Self::AfterRemoval,
@@ -106,7 +109,8 @@ impl Exits {
 
     /// The step with this ticket has started its nodes, except for the `refused` ones. A later start that fails is a new problem.
     pub(super) fn note_started(&mut self, ticket: u64, refused: &[NodeId]) {
-        self.expected.retain(|node, when| *when != ExpectedExit::Started(ticket) || refused.contains(node));
+        let of_step = [ExpectedExit::MustStart(ticket), ExpectedExit::Started(ticket)];
+        self.expected.retain(|node, when| !of_step.contains(when) || refused.contains(node));
     }
 
     /// Returns the facts of the exit.
@@ -114,6 +118,9 @@ impl Exits {
         let node = exited.node;
         *self.counts.entry(node).or_default() += 1;
         self.last.insert(node, now);
+        if self.cluster.process(node) == ProcessState::Down {
+            self.cluster.system().forget_answers(node);
+        }
         if exited.was_killed_after_sigterm {
             self.first_kill_after_sigterm.get_or_insert(now);
         }

@@ -10,6 +10,7 @@ use std::time::Duration;
 use checker::history::{Event, EventBody, Op, Outcome, ProcessId};
 use cluster::cluster::Cluster;
 use cluster::control::ClusterControl;
+use cluster::start::StartAs;
 use director::player::{Action, ActionResult, ActionStatus, Attempt, Invocation, ScriptCommand, ScriptEvent};
 use director::{DirectorEvent, RunEnd};
 use events::moment::Moment;
@@ -209,7 +210,8 @@ impl EventLoop {
         if has_written && let Some(actor) = completion.node {
             end = self.moment(Moment::Write, actor, now)?;
         }
-        Ok(end.or(self.notify_scenario(now, ScriptEvent::Ended { number: call.number, outcome })?))
+        let ended = ScriptEvent::Ended { number: call.number, outcome, node: completion.node };
+        Ok(end.or(self.notify_scenario(now, ended)?))
     }
 
     pub(super) fn executed(
@@ -243,6 +245,10 @@ fn excused(ticket: u64, action: &Action, cluster: &Cluster) -> (ExpectedExit, Ve
         }
         Action::Start { nodes, expect: StartExpect::Running, .. } => {
             (ExpectedExit::BeforeAnswer(cluster.ended() as u64), nodes.clone())
+        }
+        // A node may rightly refuse to start with other options, such as the name of another cluster.
+        Action::Start { nodes, how, expect: StartExpect::Up, .. } if *how == StartAs::default() => {
+            (ExpectedExit::MustStart(ticket), nodes.clone())
         }
         Action::Start { nodes, .. } => (ExpectedExit::Started(ticket), nodes.clone()),
         // A node may notice damaged or lost data late.

@@ -119,6 +119,8 @@ pub struct ExitFacts {
 pub enum AllowedExit {
     /// As long as it has not answered: the step has started the node, and it may refuse.
     AtStart,
+    /// Likewise, but only if something explains the refusal, such as damaged data. The step expects the node to come up.
+    AtStartForCause,
     /// At any time.
     Always,
     /// At any time, because the step has removed the node from the cluster.
@@ -197,6 +199,7 @@ impl ExitFacts {
         let is_allowed = match self.allowed {
             Some(AllowedExit::Always | AllowedExit::AfterRemoval) => true,
             Some(AllowedExit::AtStart) => exit.is_failed_start,
+            Some(AllowedExit::AtStartForCause) => exit.is_failed_start && !self.is_unexplained_refusal(exit),
             None => false,
         };
         // A twin may exit when it notices its original. In a scenario, that depends on what the steps wanted.

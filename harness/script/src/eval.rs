@@ -280,6 +280,10 @@ impl EvalContext<'_> {
             Function::RefusedStart => Some(ExprValue::Truth(self.process(node(0)?)?.0.refused)),
             Function::Converged => self.converged().map(ExprValue::Truth),
             Function::Unique => number(Some(self.scene.calls + 1)),
+            Function::Rewrote => {
+                let rewriters = self.scene.rewriters.get(word(args.get(1)?)?)?;
+                Some(ExprValue::Truth(rewriters.contains(&node(0)?)))
+            }
             Function::Elapsed => {
                 let label = self.scene.labels.get(word(args.first()?)?)?;
                 Some(ExprValue::Duration(self.now.saturating_sub(*label)))

@@ -286,6 +286,7 @@ functions! {
     Event = "event"(NodeOrAny, Event) -> Truth, "Whether a node has had such an event.";
     Events = "events"(NodeOrAny, Event) -> Number, "How many such events it has.";
     Unique = "unique"() -> Number, "The number of the next operation, as a value that no other one writes.";
+    Rewrote = "rewrote"(Node, Label) -> Truth, "Whether it overwrote, truncated, renamed or removed a file on its simulated disk during that step.";
     Elapsed = "elapsed"(Label) -> Duration, "The time since a label.";
 }
 
@@ -357,6 +358,7 @@ impl Function {
             | Function::Event
             | Function::Events
             | Function::Unique
+            | Function::Rewrote
             | Function::Elapsed => &[],
         }
     }
@@ -381,6 +383,7 @@ impl Function {
                 | Function::Event
                 | Function::Events
                 | Function::Unique
+                | Function::Rewrote
                 | Function::Elapsed
         )
     }

@@ -16,7 +16,9 @@ use stores::system::Bootstrap;
 
 use super::expr::{Expr, ExprKind, Function, Text};
 
-pub use super::operation::{OpExpect, OpFunction, Retries, ScriptCall, StepOperation, Via, WriteUse};
+pub use super::operation::{
+    AnsweredBy, OpExpect, OpFunction, Retries, ScriptCall, StepOperation, Via, WriteUse,
+};
 use super::rule::Rule;
 
 /// A scenario.
@@ -36,6 +38,12 @@ pub struct Script {
     /// The rule that the scenario puts to the test.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rule: Option<Rule>,
+    /// Whether it is a cell of a portable scenario. Each of its faults must then take effect.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_portable: bool,
+    /// Whether the cell is about the leader, and the first node stands in for it because the store file has no `leader`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub assumes_leader: bool,
 }
 
 /// The action after the last step.

@@ -14,6 +14,9 @@ pub struct StepOperation {
     pub call: ScriptCall,
     /// This node alone is asked; any if absent.
     pub at: Option<Text>,
+    /// With `at`: whose answer the step needs.
+    #[serde(default, skip_serializing_if = "AnsweredBy::is_node")]
+    pub answered_by: AnsweredBy,
     /// Without `at`: the node that is asked first.
     #[serde(default, skip_serializing_if = "Via::is_any")]
     pub via: Via,
@@ -37,6 +40,23 @@ pub struct StepOperation {
     pub run_mode: RunMode,
     /// How long `pending` has to last, in nanoseconds.
     pub pending_ns: u64,
+}
+
+/// Who may answer a call that a step sends to one node. A client program may route it to another one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum AnsweredBy {
+    /// The step tests its node, so the answer of another one leaves the scenario untested.
+    #[default]
+    Node,
+    /// The node is only a way into the cluster.
+    Any,
+}
+
+impl AnsweredBy {
+    fn is_node(&self) -> bool {
+        *self == Self::Node
+    }
 }
 
 /// Where a call begins that may go to any node.

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 /// The label of the step after which only a store that keeps the rule can pass.
 pub const REACHED: &str = "reached";
-/// The label of a step that is done only if the scenario cannot tell whether its faults took effect. Its `note` says why.
+/// The label of a step that is done only if the situation of the scenario may not have come about. Its `note` says why.
 pub const NO_EFFECT: &str = "no_effect";
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

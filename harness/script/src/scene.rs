@@ -28,6 +28,8 @@ pub struct Scene {
     pub calls: u64,
     /// Moments by name.
     pub labels: BTreeMap<String, Nanos>,
+    /// The nodes that have rewritten a file during the last action with each label.
+    pub rewriters: BTreeMap<String, Vec<NodeId>>,
     /// Messages that are held back by name: where, and which.
     pub messages: BTreeMap<String, (NodeId, MessageFilter)>,
     /// The events of the kinds that conditions ask for, as far as they were read.

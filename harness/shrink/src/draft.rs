@@ -5,6 +5,7 @@
 use std::io;
 use std::path::Path;
 
+use script::model::Script;
 use suite::{Suite, write};
 use util::exit::Failure;
 
@@ -14,6 +15,9 @@ use super::waits;
 
 /// A suite with at most this many steps can be read at a glance. A hunt reduces no further, and a longer suite is not printed.
 pub const SHORT_STEPS_MAX: usize = 10;
+const FITTED_STEPS: &str = "this run has played a portable scenario or a rule, as `ask`, `profile` and the gate do. raftcheck fits \
+    those steps to the store and adds its own, so it cannot shrink them or move them to another store\n  to fix it: `raftcheck explain` \
+    shows the violation, and `raftcheck replay` without `--store` or `--set` repeats the run";
 
 /// The steps of a scenario, or those of `faults: steps` with the permanent fault. `None` for a mix, which draws its faults.
 pub fn steps_of(suite: &Suite) -> Option<usize> {
@@ -42,8 +46,17 @@ impl From<Suite> for Draft {
 impl Draft {
     /// `text` is the file that the suite was read from.
     pub(crate) fn new(suite: Suite, text: &str) -> Result<Self, Failure> {
-        let unreadable = || Failure::usage("suite.yaml does not have the steps that this run has taken");
-        let scenario = suite.script.as_ref().map(|_| Scenario::read(&suite, text).ok_or_else(unreadable));
+        let read = |script: &Script| {
+            // The file may happen to have as many steps as were played.
+            let is_portable = suite::scenario::is_scenario(text.as_bytes());
+            Scenario::read(&suite, text).filter(|_| !is_portable).ok_or_else(|| {
+                Failure::usage(match is_portable || script.rule.is_some() {
+                    true => FITTED_STEPS,
+                    false => "suite.yaml does not have the steps that this run has taken",
+                })
+            })
+        };
+        let scenario = suite.script.as_ref().map(read);
         Ok(Self { scenario: scenario.transpose()?, suite: Suite { script: None, ..suite } })
     }
 

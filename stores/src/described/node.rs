@@ -335,6 +335,7 @@ impl System for Described {
     }
 
     fn lay_out(&self, node: &NodeSpec) -> io::Result<()> {
+        self.watcher.forget(node.id);
         self.write_files(node)
     }
 
@@ -444,6 +445,10 @@ impl System for Described {
 
     fn observe_fresh<'a>(&'a self, node: &'a NodeSpec, timeout: Duration) -> BoxFuture<'a, Option<View>> {
         Box::pin(self.watcher.fresh_look(self.subject(node), timeout))
+    }
+
+    fn forget_answers(&self, node: NodeId) {
+        self.watcher.forget(node);
     }
 
     fn listed_members<'a>(

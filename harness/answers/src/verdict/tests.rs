@@ -381,3 +381,28 @@ fn a_complaint_of_the_store_is_quoted_and_is_no_verdict() {
     assert_eq!(answer.verdict, AnswerVerdict::Safe);
     assert!(answer.notes[0].en.ends_with("the proof of assertions"));
 }
+
+#[test]
+fn a_situation_that_did_not_come_about_is_not_safe_and_hides_no_damage() {
+    let missed = || {
+        let why = "the node had to be killed".to_owned();
+        Case::new().with(|case| case.seen.missed_situation = Some(NotTested::NoEffect { why }))
+    };
+    let answer = missed().answer();
+    assert_eq!((answer.verdict, answer.data), (AnswerVerdict::NotTested, None));
+    assert!(answer.sentences(Language::En)[0].ends_with("the node had to be killed."));
+    let down = missed().with(|case| case.numbers.recovery = Some(Recovery::NodeStaysDown));
+    assert_eq!(down.verdict(), AnswerVerdict::NeedsOperator);
+    assert_eq!(missed().violating(LOST_COMMITS).verdict(), AnswerVerdict::Unsafe);
+}
+
+#[test]
+fn the_sentence_on_losses_names_what_was_counted() {
+    let first = |case: Case| case.answer().sentences(Language::En).remove(0);
+    let commits = Case::new().with(|case| case.numbers.are_transactions = true);
+    assert!(first(commits).starts_with("No commit was lost (90 checked)."));
+    let read = Case::new().violating(LOST_COMMITS).with(|case| {
+        (case.numbers.lost_writes, case.numbers.is_loss_only_read) = (Some(2), true);
+    });
+    assert!(first(read).starts_with("At least 2 writes were lost after being read or acknowledged"));
+}

@@ -100,6 +100,8 @@ pub struct ActionResult {
     pub said: String,
     /// Nodes that ended instead of answering.
     pub refused: Vec<NodeId>,
+    /// The nodes that have rewritten a file on their simulated disks meanwhile.
+    pub rewriters: Vec<NodeId>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

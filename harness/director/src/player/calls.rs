@@ -1,22 +1,69 @@
 //! The operations of a scenario: how they begin, who sends them again, and when their steps go on.
 
 use checker::history::{Op, Outcome, ProcessId, Reply, Value as Datum, visible};
-use rundir::{Nanos, StepStatus};
+use rundir::{Nanos, StepRecord, StepStatus};
 use script::eval::{EvalContext, ExprValue, stored};
 use script::expr::Text;
-use script::model::{OpExpect, Retries, RunMode, StepOperation as Called, Verb, Via};
+use script::model::{AnsweredBy, OpExpect, Retries, RunMode, StepOperation as Called, Verb, Via};
 use script::parse::parse;
+use script::rule::NO_EFFECT;
 use script::scene;
 use stores::client::RequestNumber;
-use stores::system::ReadMode;
+use stores::system::{NodeId, ReadMode};
 
 use super::action::{Attempt, Invocation};
 use super::program::{Instruction, Opcode};
 use super::routing::Route;
-use super::threads::{InstructionResult, ThreadState};
+use super::threads::{InstructionResult, ThreadState, filled_in};
 use super::{NamedClient, Operation, Player, SESSIONS_FROM, ScriptCommand};
 
+/// The node that a step has sent its call to, and needs the answer of.
+pub(super) struct Aim {
+    node: NodeId,
+    line: usize,
+    /// The step in short, with its names filled in.
+    step: String,
+}
+
 impl Player {
+    fn aim(&self, index: usize, node: NodeId) -> Aim {
+        let thread = &self.threads[index];
+        let title = self.title(self.program.instructions[thread.pc].step);
+        Aim { node, line: title.line, step: filled_in(&title.text, &thread.bindings) }
+    }
+
+    /// Logs that the scenario is untested, if another node has handled a call that was aimed at one. The steps go on, because they may
+    /// still show a violation.
+    pub(super) fn note_other_node(
+        &mut self,
+        now: Nanos,
+        number: u64,
+        handler: Option<NodeId>,
+        out: &mut Vec<ScriptCommand>,
+    ) {
+        let aim = self.operations.get_mut(&number).and_then(|operation| operation.aim.take());
+        let Some((Aim { node, line, step }, other)) =
+            aim.zip(handler).filter(|(aim, other)| aim.node != *other)
+        else {
+            return;
+        };
+        let note = format!(
+            "{other} answered a call that was sent to {node}, so {node} was not tested. A client program must call only the `nodes` \
+             of its first line"
+        );
+        out.push(ScriptCommand::Log(StepRecord {
+            from: now,
+            t: now,
+            line,
+            step,
+            label: Some(NO_EFFECT.to_owned()),
+            note: Some(note),
+            seen: format!("answered by {other}"),
+            came: StepStatus::Done,
+            action: None,
+        }));
+    }
+
     pub(super) fn call(
         &mut self,
         index: usize,
@@ -51,11 +98,12 @@ impl Player {
         if let Some(name) = &name {
             self.scene.operations.insert(name.clone(), scene::OperationState::default());
         }
+        let at = at.flatten().map(|node| self.scene.entry_to(node));
         out.push(ScriptCommand::Invoke(Invocation {
             number,
             process,
             op: op.clone(),
-            at: at.flatten().map(|node| self.scene.entry_to(node)),
+            at,
             first: first.map(|node| self.scene.entry_to(node)),
             timeout_ns,
             mode: called.mode.unwrap_or(ReadMode::ByRules),
@@ -64,8 +112,6 @@ impl Player {
             client: client.clone(),
             attempt,
         }));
-        let outcome = None;
-        let unanswered = false;
         let operation = Operation {
             name,
             op,
@@ -75,9 +121,10 @@ impl Player {
             place,
             write_mode,
             timeout_ns,
-            outcome,
-            unanswered,
+            outcome: None,
+            unanswered: false,
             obstacle,
+            aim: at.filter(|_| called.answered_by == AnsweredBy::Node).map(|node| self.aim(index, node)),
         };
         self.operations.insert(number, operation);
         self.scene.calls = number;
@@ -138,6 +185,8 @@ impl Player {
         if to == Some(None) {
             return not_known(self, "whom to ask again");
         }
+        let at = to.flatten().map(|node| self.scene.entry_to(node));
+        let aim = at.map(|node| self.aim(index, node));
         let found =
             self.operations.iter_mut().rev().find(|(_, operation)| operation.name.as_deref() == Some(op));
         let Some((number, operation)) = found else {
@@ -158,12 +207,13 @@ impl Player {
         }
         operation.attempt = Attempt::Later;
         operation.unanswered = false;
+        operation.aim = aim;
         let number = *number;
         out.push(ScriptCommand::Invoke(Invocation {
             number,
             process: operation.process,
             op: operation.op.clone(),
-            at: to.flatten().map(|node| self.scene.entry_to(node)),
+            at,
             first: None,
             timeout_ns: operation.timeout_ns,
             mode: ReadMode::ByRules,

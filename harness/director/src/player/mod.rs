@@ -17,6 +17,7 @@ mod threads;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub use action::{Action, ActionResult, ActionStatus, Attempt, Invocation, StorageEdit};
+use calls::Aim;
 use checker::history::{Key, Op, Outcome, ProcessId};
 use cluster::control::ProcessState;
 use election::CutLinks;
@@ -48,7 +49,7 @@ pub enum ScriptEvent {
         /// The state of the node's process when the node was asked.
         process: ProcessState,
     },
-    /// The process of a node has changed.
+    /// A process of the node has exited.
     Process {
         node: NodeId,
         /// The new state of the node's process.
@@ -67,6 +68,8 @@ pub enum ScriptEvent {
     Ended {
         number: u64,
         outcome: Outcome,
+        /// The node that handled it, if the client knows that.
+        node: Option<NodeId>,
     },
     /// The events were read up to now. These are new, and of kinds that conditions ask for.
     Happened {
@@ -171,6 +174,8 @@ struct Operation {
     unanswered: bool,
     /// Why it was sent without the leader that it asked for.
     obstacle: Option<String>,
+    /// `None` if any node may answer its last attempt.
+    aim: Option<Aim>,
 }
 
 impl Player {
@@ -242,6 +247,7 @@ impl Player {
                 if let Some(seen) = self.scene.nodes.get_mut(&node) {
                     seen.process = process;
                     seen.process_at = now;
+                    (seen.view, seen.asked) = (None, None);
                 }
             }
             ScriptEvent::Shard { node, shard } => {
@@ -250,7 +256,10 @@ impl Player {
                 }
             }
             ScriptEvent::Executed { ticket, result } => self.executed(now, ticket, result, out),
-            ScriptEvent::Ended { number, outcome } => self.ended(number, outcome),
+            ScriptEvent::Ended { number, outcome, node } => {
+                self.note_other_node(now, number, node, out);
+                self.ended(number, outcome);
+            }
             ScriptEvent::Given(step) => self.take(&step),
             ScriptEvent::Abandoned => self.abandon(),
             ScriptEvent::Closed => self.supply = Supply::Closed,

@@ -104,6 +104,9 @@ impl Player {
         };
         let instruction = self.program.instructions[self.threads[index].pc].clone();
         let Opcode::Do(verb) = &instruction.what else { return };
+        if let Some(label) = self.title(instruction.step).label.clone() {
+            self.scene.rewriters.insert(label, result.rewriters.clone());
+        }
         if let Verb::Start { .. } = verb.as_ref() {
             let nodes = self.resolver(index, instruction.step, now).action(verb);
             if let Some(Action::Start { nodes, .. }) = nodes {

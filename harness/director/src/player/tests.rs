@@ -76,7 +76,8 @@ impl Play {
     }
 
     fn executed(&mut self, ticket: u64, outcome: ActionStatus) {
-        let result = ActionResult { outcome, said: "so it is".to_owned(), refused: Vec::new() };
+        let result =
+            ActionResult { outcome, said: "so it is".to_owned(), refused: Vec::new(), rewriters: Vec::new() };
         self.step(|player, now, out| player.hear(now, ScriptEvent::Executed { ticket, result }, out));
     }
 
@@ -96,7 +97,9 @@ impl Play {
     }
 
     fn ends(&mut self, number: u64, outcome: Outcome) {
-        self.step(|player, now, out| player.hear(now, ScriptEvent::Ended { number, outcome }, out));
+        self.step(|player, now, out| {
+            player.hear(now, ScriptEvent::Ended { number, outcome, node: None }, out)
+        });
     }
 }
 
@@ -503,4 +506,43 @@ fn a_call_via_the_leader_says_why_it_has_none() {
         refused(play.at(2000 * MS)),
         "failed: no_leader (no leader with a majority was elected within 2s)"
     );
+}
+
+#[test]
+fn a_call_that_another_node_answers_is_logged_as_untested_unless_any_node_will_do() {
+    let note = |step: &str, node| {
+        let mut play = Play::new(&format!("steps:\n  - {step}\n  - wait: 1s\n"));
+        let ended =
+            ScriptEvent::Ended { number: play.call().number, outcome: ok(), node: Some(NodeId(node)) };
+        play.step(|player, now, out| player.hear(now, ended, out));
+        assert_eq!(play.player.progress(), ScriptProgress::Going);
+        play.step_log.into_iter().find(|line| line.label.as_deref() == Some("no_effect"))?.note
+    };
+    for step in ["get: { at: n2, key: k }", "begin: { put: { at: n2, key: k, value: 1 } }"] {
+        assert!(note(step, 1).unwrap().starts_with("n1 answered a call that was sent to n2"), "{step}");
+        assert_eq!(note(step, 2), None, "{step}");
+    }
+    assert_eq!(note("get: { at: n2, answered-by: any, key: k }", 1), None);
+    assert_eq!(note("get: { key: k }", 1), None);
+}
+
+#[test]
+fn what_a_node_has_said_ends_with_its_process() {
+    let mut play = Play::new("steps:\n  - wait: role(n1) = leader and role(n2) = follower\n");
+    play.says(1, 0, Role::Leader, 1);
+    let restarted = ScriptEvent::Process { node: NodeId(1), process: ProcessState::Running };
+    play.step(|player, now, out| player.hear(now, restarted, out));
+    assert_eq!(play.says(2, 0, Role::Follower, 1).player.progress(), ScriptProgress::Going);
+    assert_eq!(play.says(1, 0, Role::Leader, 2).player.progress(), ScriptProgress::Done);
+}
+
+#[test]
+fn a_condition_knows_which_nodes_rewrote_a_file_during_a_step() {
+    let mut play = Play::new(
+        "steps:\n  - { snapshot: n1, label: taken }\n  - assert: rewrote(n1, taken) and not rewrote(n2, taken)\n",
+    );
+    let (refused, rewriters) = (Vec::new(), vec![NodeId(1)]);
+    let result = ActionResult { outcome: ActionStatus::Done, said: String::new(), refused, rewriters };
+    play.step(|player, now, out| player.hear(now, ScriptEvent::Executed { ticket: 1, result }, out));
+    assert_eq!(play.player.progress(), ScriptProgress::Done);
 }

@@ -7,6 +7,7 @@ pub(crate) mod faults;
 mod not_tested;
 mod omission;
 mod required;
+mod situation;
 mod stalls;
 mod success;
 pub(crate) mod unchecked;
@@ -150,7 +151,9 @@ impl Exercised {
             clients: ClientAnswers::new(recorded),
             call_success: CallSuccess::from_run(&plan.suite, recorded),
             damaged: recorded.record.as_ref().map(|record| record.damaged.clone()).unwrap_or_default(),
-            omissions: aim.into_iter().chain(faults::without_effect(plan, recorded)).collect(),
+            omissions: (aim.into_iter().chain(faults::without_effect(plan, recorded)))
+                .chain(situation::omission(&plan.suite, recorded))
+                .collect(),
             unreached,
             unreached_data: vacuity::unreached_data(recorded),
             ..Self::default()

@@ -32,7 +32,7 @@ pub enum NotTested {
     Host { lack: Option<Lack>, why: String },
     /// The cluster did not come up, or the harness failed.
     NoStart { why: String },
-    /// The run does not show that the fault took effect.
+    /// The run does not show that the fault took effect, or that the situation of its scenario came about.
     NoEffect { why: String },
     /// No node came to this crash point or moment.
     NotReached { what: String },
@@ -101,7 +101,7 @@ impl NotTested {
             }
             Self::NotChosen { .. } => localized!(language, "未选择", "not chosen"),
             Self::NoEffect { .. } | Self::NotReached { .. } => {
-                localized!(language, "故障没有生效", "the fault had no effect")
+                localized!(language, "该情形没有出现", "the situation did not come about")
             }
             Self::Undecided { .. } => localized!(language, "无法判定", "undecided"),
         }
@@ -164,8 +164,8 @@ impl NotTested {
                 let why = clause(&self.why());
                 localized!(
                     language,
-                    "这次运行不能证明故障生效了：{why}。",
-                    "The run does not show that the fault took effect: {why}."
+                    "这次运行不能证明该情形出现了：{why}。",
+                    "The run does not show that this situation came about: {why}."
                 )
             }
             Self::Undecided { why } => {

@@ -13,6 +13,8 @@ use super::NotTested;
 pub enum Item {
     /// The run as a whole, so a pass of it shows nothing at all.
     Run,
+    /// What a scenario is about. A violation still counts without it, but a pass does not.
+    Situation,
     /// A kind of fault.
     Fault(String),
     CrashPoint(String),

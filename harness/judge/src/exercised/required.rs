@@ -291,6 +291,7 @@ impl Exercised {
     pub fn covers(&self, required: &Required) -> Result<Covered, Omission> {
         let lacking = self
             .omission_of(&Item::Run)
+            .or_else(|| self.omission_of(&Item::Situation))
             .or_else(|| self.lacking_fault(required))
             .or_else(|| self.lacking_check(required))
             .or_else(|| self.lacking_answer(required));

@@ -217,15 +217,8 @@ fn unread_replicas(
     })
 }
 
-/// A store that grants every acquire looks correct until two clients ask for one lock.
 fn uncontended_locks(recorded: &RecordedRun, checks: &[Check]) -> Option<String> {
-    let mut acquires = recorded.history.operations().filter(|call| call.op.name() == "acquire").peekable();
-    acquires.peek()?;
-    let mut first_to_ask = BTreeMap::new();
-    let is_contended =
-        acquires.any(|call| *first_to_ask.entry(call.op.key()).or_insert(call.process) != call.process);
-    (holds(checks, MUTUAL_EXCLUSION) && !is_contended)
-        .then(|| "not checked: whether a lock excludes others. No two clients asked for the same lock, so raise `clients`".to_owned())
+    super::situation::uncontended_locks(recorded).filter(|_| holds(checks, MUTUAL_EXCLUSION))
 }
 
 /// The calls of one function of the clients.
@@ -271,12 +264,12 @@ fn is_question(dir: &RunDir) -> bool {
 
 /// Why the calls say too little for a pass, if too few of them succeed without a fault.
 pub(crate) fn failing_calls(dir: &RunDir, exercised: &Exercised) -> Option<String> {
-    let hint = ". If the store limits its rate, state a lower `rate` under `client.limits` in its file";
-    exercised
-        .call_success
-        .failing()
-        .filter(|_| !is_question(dir))
-        .map(|calls| calls.text(Language::En) + hint)
+    let calls = exercised.call_success.failing().filter(|_| !is_question(dir))?;
+    let hint = match calls.have_read_nothing() {
+        true => ". Check that function with `raftcheck try`",
+        false => ". If the store limits its rate, state a lower `rate` under `client.limits` in its file",
+    };
+    Some(calls.text(Language::En) + hint)
 }
 
 /// Why the checks say too little for a pass, if they do.

@@ -49,6 +49,9 @@ pub(crate) fn of_store_file(plan: &Plan, recorded: &RecordedRun, exercised: &Exe
 /// Why the situation that the suite is about has not come about, if it has not.
 pub(crate) fn of_faults(plan: &Plan, recorded: &RecordedRun, exercised: &Exercised) -> Option<String> {
     let record = recorded.record.as_ref()?;
+    if let Some(situation) = exercised.omission_of(&Item::Situation).filter(|_| !has_own_verdict(plan)) {
+        return Some(situation.to_string());
+    }
     let spans = &recorded.faults.spans;
     let could_never = |skipped: &&Skipped| {
         let is_no_chance =
@@ -133,13 +136,14 @@ fn was_skipped_in_peace(kind: &str, spans: &[FaultSpan]) -> bool {
     skipped.any(|span| span.kind == kind && !is_busy(span.start))
 }
 
-/// Why a scenario says itself that its fault had no effect. A rule and an answer have verdicts of their own for that.
+/// Why a scenario says itself that its situation did not come about.
 pub(crate) fn stated_by_steps(plan: &Plan, recorded: &RecordedRun) -> Option<String> {
-    let has_rule = plan.suite.script.as_ref().is_some_and(|script| script.rule.is_some());
-    let mut done = recorded.steps.iter().filter(|step| step.came == rundir::StepStatus::Done);
-    let step = done.find(|step| step.label.as_deref() == Some(script::rule::NO_EFFECT))?;
-    (!has_rule && !plan.demands.is_question)
-        .then(|| crate::clause(&step.note.clone().unwrap_or_else(|| step.text())))
+    super::situation::stated_by_steps(recorded).filter(|_| !has_own_verdict(plan))
+}
+
+/// A rule and an answer say `not tested` if their situation did not come about, so their runs need not be vacuous.
+fn has_own_verdict(plan: &Plan) -> bool {
+    plan.demands.is_question || plan.suite.script.as_ref().is_some_and(|script| script.rule.is_some())
 }
 
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! The event loop keeps the latest status of each node, its *view*. Views are used to aim faults at roles such
 //! as the leader, and to see when the replicas have converged. A view expires, because a node that has
-//! stopped answering may have lost its role.
+//! stopped answering may have lost its role. It also ends with the process that gave it.
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
@@ -51,7 +51,7 @@ impl EventLoop {
             let life = cluster.life(node);
             let view = match process {
                 ProcessState::Down => None,
-                _ => cluster.observe(node, timeout).await,
+                _ => cluster.look(node, timeout).await,
             };
             let view = view.map(Box::new);
             Incoming::Observed { node, asked, life, view, process }
@@ -111,7 +111,7 @@ impl EventLoop {
         let nodes = nodes.into_iter().map(|id| NodeSnapshot {
             id,
             process: self.cluster.process(id),
-            view: self.state.views.get(&id).map(|(view, asked)| (view.clone(), asked.elapsed())),
+            view: self.view_of(id).map(|(view, asked)| (view.clone(), asked.elapsed())),
             rules: self.cluster.own_rules(id),
             program: self.cluster.program(id),
             programs: self.cluster.programs(id),
@@ -138,8 +138,16 @@ impl EventLoop {
         }
     }
 
+    /// The last view of a node with the time of its question, unless the node has exited since then.
+    fn view_of(&self, node: NodeId) -> Option<&(View, Instant)> {
+        self.state
+            .views
+            .get(&node)
+            .filter(|(_, asked)| self.exits.last_exit(node) < Some(self.clock.at(*asked)))
+    }
+
     pub(crate) fn has_fresh_view(&self, node: NodeId) -> bool {
-        self.state.views.get(&node).is_some_and(|(_, asked)| asked.elapsed() <= self.view_freshness())
+        self.view_of(node).is_some_and(|(_, asked)| asked.elapsed() <= self.view_freshness())
     }
 
     /// The greatest age at which a view still counts.

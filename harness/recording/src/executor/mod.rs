@@ -172,7 +172,11 @@ impl StepExecutor {
         snapshot: ClusterSnapshot,
     ) -> Result<ActionResult> {
         let mut refused = Vec::new();
+        let rewrites = |node| self.cluster.disk(node).map(|disk| disk.stats.rewrites);
+        let before = Vec::from_iter(self.everybody().into_iter().map(|node| (node, rewrites(node))));
         let done = self.carry_out(ticket, action, snapshot, &mut refused).await;
+        let rewriters = before.into_iter().filter(|(node, count)| rewrites(*node) > *count);
+        let rewriters = rewriters.map(|(node, _)| node).collect();
         let (outcome, said) = match done {
             Ok(said) => (ActionStatus::Done, said),
             Err(ActionError::Refused(why)) => (ActionStatus::Refused, why),
@@ -181,7 +185,7 @@ impl StepExecutor {
             Err(ActionError::Failed(why)) => (ActionStatus::Failed, why),
             Err(ActionError::Recording(error)) => return Err(error),
         };
-        Ok(ActionResult { outcome, said, refused })
+        Ok(ActionResult { outcome, said, refused, rewriters })
     }
 
     async fn carry_out(
@@ -233,7 +237,10 @@ impl StepExecutor {
         // Links belong to the host, so they need no process. A target that is drawn still has to run.
         let acts_on_links = nemesis::traits::of(&used.fault).is_some_and(|traits| traits.acts_on_links);
         let target = Selector::read(&used.settings, self.processes.len());
-        if acts_on_links && matches!(target, Ok(Selector::Named(_) | Selector::All)) {
+        // Crash points can be armed for the next start of a node.
+        let awaits_start = nemesis::faults::strikes_at_files(&used.fault, &used.settings)
+            && matches!(target, Ok(Selector::Named(_)));
+        if awaits_start || (acts_on_links && matches!(target, Ok(Selector::Named(_) | Selector::All))) {
             disregard_processes(&mut snapshot);
         }
         let random = &mut ChaCha12Rng::seed_from_u64(self.seed ^ ticket);

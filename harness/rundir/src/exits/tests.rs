@@ -88,6 +88,17 @@ fn a_failed_start_that_a_step_allows_is_reported_unless_something_explains_it() 
 }
 
 #[test]
+fn a_failed_start_is_a_crash_if_its_step_expects_the_node_and_nothing_explains_it() {
+    const DEMANDED: Option<super::AllowedExit> = Some(super::AllowedExit::AtStartForCause);
+    assert_rows(&[
+        (|f| f.allowed = DEMANDED, [None; 5]),
+        (|f| (f.allowed, f.was_damaged) = (DEMANDED, true), [DAMAGE, EXPECTED, DAMAGE, DAMAGE, EXPECTED]),
+        (|f| (f.allowed, f.was_limited) = (DEMANDED, true), [FAULT, EXPECTED, FAULT, FAULT, EXPECTED]),
+        (|f| (f.allowed, f.was_outside) = (DEMANDED, true), [None, EXPECTED, None, None, EXPECTED]),
+    ]);
+}
+
+#[test]
 fn a_repair_explains_giving_up_and_being_stopped_but_no_crash() {
     assert_rows(&[
         (|f| f.repair = Some(Awaited), [REPAIR, REPAIR, None, None, None]),

@@ -5,12 +5,23 @@
 
 use stores::order::OrderKind;
 
-use super::OPTIONAL;
-use super::outline::FLAGS;
+use super::{ONE_OF, OPTIONAL};
 use crate::decode::choice;
 use crate::diagnostics::Diagnostics;
 use crate::entries::SystemEntry;
 use crate::tree::{MapEntry, YamlNode, YamlValue};
+
+/// What happens to a step that the store cannot take.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Optional {
+    No,
+    Yes,
+    /// It is left out only if the store can take another such step of the same list.
+    OneOf,
+}
+
+const OPTIONS: [(&str, Optional); 3] =
+    [("true", Optional::Yes), ("false", Optional::No), (ONE_OF, Optional::OneOf)];
 
 /// The calls and orders that a store can take in one run.
 pub(super) struct StoreCalls<'a> {
@@ -23,13 +34,7 @@ impl StoreCalls<'_> {
     /// Fits all steps below this node.
     pub(super) fn fit(&self, node: &mut YamlNode, out: &mut Diagnostics) {
         match &mut node.value {
-            YamlValue::List(items) => {
-                items.retain_mut(|step| {
-                    let is_optional = take_optional(step, out);
-                    self.fit(step, out);
-                    !is_optional || self.can_take(step)
-                });
-            }
+            YamlValue::List(steps) => self.fit_steps(steps, out),
             YamlValue::Map(entries) => {
                 for entry in entries {
                     self.rename(entry);
@@ -38,6 +43,19 @@ impl StoreCalls<'_> {
             }
             YamlValue::Scalar(_) | YamlValue::Null => {}
         }
+    }
+
+    fn fit_steps(&self, steps: &mut Vec<YamlNode>, out: &mut Diagnostics) {
+        let fitted = Vec::from_iter(steps.iter_mut().map(|step| {
+            let optional = take_optional(step, out);
+            self.fit(step, out);
+            (optional, optional == Optional::No || self.can_take(step))
+        }));
+        // If the store can take none of the alternatives, the first one stays, so that the reader names its key.
+        let needed = fitted.iter().position(|(optional, _)| *optional == Optional::OneOf);
+        let needed = needed.filter(|_| !fitted.contains(&(Optional::OneOf, true)));
+        let mut stays = fitted.iter().enumerate().map(|(at, (_, stays))| *stays || needed == Some(at));
+        steps.retain(|_| stays.next() == Some(true));
     }
 
     fn rename(&self, entry: &mut MapEntry) {
@@ -83,8 +101,8 @@ impl StoreCalls<'_> {
 }
 
 /// Removes `optional` from a step, and returns its value.
-fn take_optional(step: &mut YamlNode, out: &mut Diagnostics) -> bool {
-    let YamlValue::Map(entries) = &mut step.value else { return false };
-    let Some(at) = entries.iter().position(|entry| entry.key == OPTIONAL) else { return false };
-    choice(&entries.remove(at).value, OPTIONAL, FLAGS, out) == Some(true)
+fn take_optional(step: &mut YamlNode, out: &mut Diagnostics) -> Optional {
+    let YamlValue::Map(entries) = &mut step.value else { return Optional::No };
+    let Some(at) = entries.iter().position(|entry| entry.key == OPTIONAL) else { return Optional::No };
+    choice(&entries.remove(at).value, OPTIONAL, OPTIONS, out).unwrap_or(Optional::No)
 }

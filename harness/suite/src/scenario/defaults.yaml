@@ -13,7 +13,7 @@ before:
   - for-each: { N: primaries() }
     optional: true
     do:
-      - put: { at: N, key: marker, value: 1, client: writer, as: marked }
+      - put: { at: N, answered-by: any, key: marker, value: 1, client: writer, as: marked }
       - if: acked(marked)
         then:
           - let: { L: N }
@@ -148,7 +148,7 @@ procedures:
       - if: acked(alone)
         optional: true
         then:
-          - put: { at: L, key: marker, value: 54, client: writer }
+          - put: { at: L, answered-by: any, key: marker, value: 54, client: writer }
           - call: large-writes-at
             with: { node: L, base: 1000, count: 12 }
           - wait: not running(L)
@@ -190,7 +190,7 @@ procedures:
             do:
               - if: Waiting = 1 and running(N)
                 then:
-                  - get: { at: N, key: marker, client: reader, as: awaited_read }
+                  - get: { at: N, answered-by: any, key: marker, client: reader, as: awaited_read }
                   - if: acked(awaited_read)
                     then:
                       - let: { Waiting: 0 }
@@ -225,7 +225,7 @@ procedures:
         until: V = base + count or not acked(large)
         do:
           - let: { V: V + 1 }
-          - put: { at: node, key: large, value: V, bytes: 256KiB, client: writer, as: large }
+          - put: { at: node, answered-by: any, key: large, value: V, bytes: 256KiB, client: writer, as: large }
 
   # Holds a fault that cuts `node` off. Meanwhile it writes at the other nodes and reads at `node`, so that a stale read shows.
   hold-and-read:
@@ -263,7 +263,7 @@ procedures:
               - if: Acked = 0
                 then:
                   - let: { V: V + 1 }
-                  - put: { at: N, key: marker, value: V, client: writer, as: overwritten }
+                  - put: { at: N, answered-by: any, key: marker, value: V, client: writer, as: overwritten }
                   - if: acked(overwritten)
                     then:
                       - let: { Acked: 1 }
@@ -295,6 +295,13 @@ procedures:
           - wait: 1ms
             label: no_effect
             note: No other node acknowledged a newer value, so no read could be stale.
+
+  require-successor:
+    steps:
+      - if: not event(any, role, role = leader, since = fault)
+        label: no_effect
+        note: No other node said that it leads, so the old leader was not replaced. If that takes longer, state `failover` in the store file.
+        then: []
 
   # Writes at L for three failover times. Other clients turn away from a leader that hesitates, and would miss that it gives in later.
   keep-writing:
@@ -427,11 +434,24 @@ procedures:
   restart-gracefully:
     takes: [node]
     steps:
-      - fault: { stop: { target: node, grace: 30s, limit: none } }
-        label: fault
+      - call: stop-gracefully
+        with: { node: node }
       - heal: fault
       - call: await-return
         with: { node: node }
+
+  # The node stays down until `heal: fault`. One that does not stop is killed, so that the later steps can still show damage.
+  stop-gracefully:
+    takes: [node]
+    steps:
+      - wait: 1ms
+        label: stopping
+      - fault: { stop: { target: node, grace: 30s, then: kill, limit: none } }
+        label: fault
+      - if: elapsed(stopping) >= 30s
+        label: no_effect
+        note: A node had not exited 30 s after it was asked to stop, so it was killed. If SIGTERM does not stop it, write `stop` in the store file.
+        then: []
 
   await-return:
     takes: [node]
@@ -462,4 +482,4 @@ procedures:
       - for-each: { N: "L, peers(L)" }
         optional: true
         do:
-          - get: { at: N, key: marker, client: checker }
+          - get: { at: N, answered-by: any, key: marker, client: checker }

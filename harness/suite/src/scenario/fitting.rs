@@ -9,7 +9,9 @@ use stores::described::Keeps;
 use super::calls::StoreCalls;
 use super::failovers::{self, FAILOVER_NS_MIN};
 use super::outline::{self, ParsedScenario, SITUATION};
-use super::{Case, Fitted, Majority, SECTION, ScenarioSource, Situation, Topic, Unfit, bindings, size};
+use super::{
+    Case, Fitted, Majority, SECTION, ScenarioSource, Situation, TargetRole, Topic, Unfit, bindings, size,
+};
 use crate::adapt::{self, entry_mut, scalar_at};
 use crate::diagnostics::{Diagnostic, Diagnostics, Problems, SourceSpan};
 use crate::entries::{SystemEntry, Vocabulary};
@@ -134,7 +136,16 @@ impl Fitter<'_> {
             notes
                 .push(format!("{} does not report its leader, so the fault hits any node", store.entry.name));
         }
-        let is_fault_tolerant = store.facts.replicas(nodes).len() >= FAULT_TOLERANT_NODES;
+        let replicas = store.facts.replicas(nodes).len();
+        if let Some(script) = &mut suite.script {
+            // A bundled design without a leader has none, and nor has a store whose nodes each answer for themselves.
+            let may_have_leader =
+                store.facts.has_store_file && store.facts.converges_ns.is_none() && replicas > 1;
+            script.is_portable = true;
+            script.assumes_leader =
+                hits_any_node && situation.role == Some(TargetRole::Leader) && may_have_leader;
+        }
+        let is_fault_tolerant = replicas >= FAULT_TOLERANT_NODES;
         let majority = if is_fault_tolerant { situation.majority } else { Majority::Lost };
         Ok(Fitted {
             suite,

@@ -4,13 +4,15 @@ use serde_json::{Map, Value, json};
 
 use super::question::both;
 use super::{object, words};
-use crate::scenario::{FAULT_MODELS, HITS, MAJORITIES, OPTIONAL, ROLES, SIZES, TOPICS, VERSIONS, WORST_CASE};
+use crate::scenario::{
+    FAULT_MODELS, HITS, MAJORITIES, ONE_OF, OPTIONAL, ROLES, SIZES, TOPICS, VERSIONS, WORST_CASE,
+};
 
 /// The schema of a scenario, from that of a suite without a matrix.
 pub(super) fn scenario(alone: &Value) -> Value {
     let any = |description: &str| json!({ "description": description, "type": "object" });
     let mut steps = alone["properties"]["steps"].clone();
-    steps["items"]["properties"][OPTIONAL] = json!({ "description": "Whether the step is left out for a store that cannot take it.", "type": "boolean" });
+    steps["items"]["properties"][OPTIONAL] = json!({ "description": "Whether the step is left out for a store that cannot take it. With `one-of`, it must be able to take one such step of the list.", "enum": [true, false, ONE_OF] });
     steps["items"]["properties"][WORST_CASE] = json!({ "description": "With `true`, only the worst case has the step. With `false`, only the ordinary case has it.", "type": "boolean" });
     let shared = [
         ("steps".to_owned(), steps),

@@ -57,25 +57,6 @@ fn cases(situation: &scenario::Situation) -> impl Iterator<Item = scenario::Case
     situation.worst_case.as_ref().map(|_| scenario::Case::Ordinary).into_iter().chain([scenario::Case::Worst])
 }
 
-/// How many shipped scenarios have a cell that fits. No cell may have a mistake.
-fn fitting(replaced: Replaced<'_>, vocabulary: &Vocabulary) -> usize {
-    let mut names = BTreeSet::new();
-    for (name, text) in shipped() {
-        for situation in scenario::outline(&name, text.as_bytes()).unwrap().situations {
-            for case in cases(&situation) {
-                let source =
-                    ScenarioSource { file: &name, bytes: text.as_bytes(), cell: &situation.cell, case };
-                match scenario::fit(replaced, source, &[], vocabulary) {
-                    Ok(_) => drop(names.insert(name.clone())),
-                    Err(Unfit::Invalid(problems)) => panic!("{replaced:?}: {problems}"),
-                    Err(_) => {}
-                }
-            }
-        }
-    }
-    names.len()
-}
-
 fn scenario_with(situation: &str, steps: &str) -> String {
     format!(
         "version: 1\nname: x\nscenario: {{ topic: nodes, en: Why, zh: 为何 }}\nsteps: [{steps}]\n\
@@ -106,28 +87,6 @@ fn an_eventually_consistent_store_gets_a_workload_that_compares_its_replicas() {
         assert_eq!(suite.workload.kind, workload);
         assert!(suite.checks.iter().any(|used| used.check == "converges"), "{workload}");
     }
-}
-
-#[test]
-fn most_scenarios_fit_a_minimal_store() {
-    assert!(fitting(Replaced::store(STORE), &with(MINIMAL)) >= 35);
-}
-
-#[test]
-#[ignore = "slow: fits every scenario to nine stores"]
-fn most_scenarios_fit_any_store() {
-    let all = shipped().len();
-    let usual = vocabulary();
-    // The first start of the bundled node has a command of its own, so it is not crashed. Its members are given by address,
-    // and it cannot renew a lease. It has no transactions for the two scenarios on isolation, no old version and no backup.
-    assert_eq!(fitting(Replaced::default(), &usual), all - 7);
-    assert!(fitting(Replaced::store("etcd-gateway"), &usual) >= 45);
-    for store in ["zookeeper", "nats", "redis-sentinel", "valkey-cluster", "patroni"] {
-        assert!(fitting(Replaced::store(store), &usual) >= 35, "{store}");
-    }
-    assert!(fitting(Replaced::store(STORE), &with(LEADERLESS_SETS)) >= 15);
-    let single = Replaced { nodes: Some(1), ..Replaced::store(STORE) };
-    assert!(fitting(single, &with(MINIMAL)) >= 15);
 }
 
 #[test]

@@ -11,7 +11,7 @@ use crate::described::members::membership;
 use crate::described::store_answer::StoreAnswer;
 use crate::described::stream::connect;
 use crate::described::{KnownAction, RequestTemplate, StatusField, Transport};
-use crate::ids::CONTROL;
+use crate::ids::{CONTROL, NodeId};
 use crate::order::OrderKind;
 use crate::view::{Membership, Role, View};
 
@@ -50,6 +50,11 @@ impl Watcher {
         timeout: Duration,
     ) -> Option<View> {
         self.view(subject, Waiting::ForEach(timeout)).await
+    }
+
+    /// Drops what commands have answered about a node. One that still runs leaves its answer where nobody looks any more.
+    pub(in crate::described) fn forget(&self, node: NodeId) {
+        self.commands.lock().retain(|(about, _), _| *about != node);
     }
 
     async fn view(&self, mut subject: Subject<'_>, waiting: Waiting) -> Option<View> {

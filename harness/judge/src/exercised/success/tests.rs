@@ -42,7 +42,7 @@ pub(in crate::exercised) fn history(letters: &str) -> (Recording, Vec<Range<Nano
 fn success(words: &str) -> CallSuccess {
     let expand = |word: &str| word.strip_suffix('*').map_or(word.to_owned(), |word| word.repeat(30));
     let (history, faults) = history(&words.split(' ').map(expand).collect::<String>());
-    CallSuccess::from_calls(history.operations(), faults)
+    CallSuccess::from_calls(history.operations(), usize::MAX, faults)
 }
 
 #[test]
@@ -55,7 +55,8 @@ fn failures_count_only_if_nothing_explains_them() {
         ("every cas is refused", "W c*", Some("cas")),
         ("most cas calls end in an error", "W C ?*", Some("cas")),
         ("every second read fails", "W rR*", None),
-        ("few calls", "W rrrrrrrrrr", None),
+        ("few calls", "W rrrrrrrrrr R", None),
+        ("few calls, of which none reads anything", "W rrr", Some("read")),
         ("the first election is slow", "rw* WR", None),
         ("a long fault", "WR [ rw* ] WR", None),
         ("a fault that lets writes through", "WR [ Wr* ] WR", None),
@@ -85,4 +86,48 @@ fn short_runs_add_up() {
 fn the_last_error_is_not_a_conflict_that_was_left_out() {
     let text = success("W C ?* c").failing().unwrap().text(Language::En);
     assert!(text.ends_with("the last error was: 503"), "{text}");
+}
+
+/// Each of `calls` is an argument with its answer. The first always succeeds, and the second at most as a final read.
+fn with_wrong_shapes(function: &str, calls: [(Value, Value); 2], has_final_answer: bool) -> CallSuccess {
+    let [(empty_call, empty_answer), (reading_call, data)] = calls;
+    let call = |argument: &Value| Op::Other {
+        key: Key::new("k"),
+        function: function.into(),
+        argument: argument.clone(),
+    };
+    let mut calls = vec![(Op::Write { key: Key::new("k"), value: Value::Int(1) }, Outcome::Ok(Reply::Done))];
+    for _ in 0..20 {
+        calls.push((call(&empty_call), Outcome::Ok(Reply::Value(empty_answer.clone()))));
+        calls.push((call(&reading_call), Outcome::Unknown("a wrong shape".to_owned())));
+    }
+    let final_reads_from = 2 * calls.len();
+    calls.extend(has_final_answer.then(|| (call(&reading_call), Outcome::Ok(Reply::Value(data)))));
+    let mut recorder = Recorder::default();
+    for (at, (op, outcome)) in (0..).zip(calls) {
+        recorder.invoke(at, ProcessId(at), None, op).unwrap();
+        recorder.complete(at, ProcessId(at), None, outcome).unwrap();
+    }
+    CallSuccess::from_calls(recorder.finish().operations(), final_reads_from, Vec::new())
+}
+
+#[test]
+fn successes_that_read_nothing_do_not_make_up_for_answers_of_a_wrong_shape() {
+    let list = |items: &[Value]| Value::List(items.to_vec());
+    let txn = |verb: &str, value| list(&[list(&[Value::Text(verb.into()), Value::Int(1), value])]);
+    let (append, read) = (txn("append", Value::Int(7)), txn("r", Value::Nil));
+    let reading = (read.clone(), txn("r", list(&[Value::Int(7)])));
+    let polls = [(Value::Int(9), list(&[])), (Value::Int(0), list(&[list(&[Value::Int(0), Value::Int(7)])]))];
+    for (function, calls) in [
+        ("txn", [(append.clone(), append), reading.clone()]),
+        ("txn", [(read.clone(), read), reading]),
+        ("poll", polls.clone()),
+        ("watch", polls),
+        ("dequeue", [(Value::Nil, Value::Nil), (Value::Nil, Value::Int(7))]),
+    ] {
+        let text = with_wrong_shapes(function, calls.clone(), false).failing().unwrap().text(Language::En);
+        assert!(text.starts_with(&format!("no `{function}` call has read any data")), "{text}");
+        assert!(text.ends_with("a wrong shape"), "{text}");
+        assert_eq!(with_wrong_shapes(function, calls, true).failing(), None, "{function}");
+    }
 }

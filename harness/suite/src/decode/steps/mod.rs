@@ -103,7 +103,15 @@ pub(super) fn read(
         && out.len() == before
     {
         let op_timeout_ns = op_timeout.ns.max(1_000_000);
-        let script = Script { steps: read, finish, within_ns: within.ns, op_timeout_ns, attempts, rule };
+        let script = Script {
+            steps: read,
+            finish,
+            within_ns: within.ns,
+            op_timeout_ns,
+            attempts,
+            rule,
+            ..Script::default()
+        };
         steps.value = Some(Some(script));
     }
     steps

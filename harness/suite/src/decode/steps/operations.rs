@@ -2,7 +2,9 @@
 //! `grant-lease`, `begin`, `retry`.
 
 use script::expr::{Text, Type};
-use script::model::{OpExpect, OpFunction, Retries, RunMode, ScriptCall, StepOperation, Verb, Via, WriteUse};
+use script::model::{
+    AnsweredBy, OpExpect, OpFunction, Retries, RunMode, ScriptCall, StepOperation, Verb, Via, WriteUse,
+};
 use stores::system::ReadMode;
 use util::suggest;
 use vocabulary::lease;
@@ -44,6 +46,8 @@ const MODES: [(&str, Option<ReadMode>); 4] = [
 const RETRIES: [(&str, Retries); 2] = [("none", Retries::None), ("by-hand", Retries::ByHand)];
 
 const VIA: [(&str, Via); 2] = [("any", Via::Any), ("leader", Via::Leader)];
+
+const ANSWERED_BY: [(&str, AnsweredBy); 2] = [("node", AnsweredBy::Node), ("any", AnsweredBy::Any)];
 
 const OUTCOMES: [(&str, OpExpect); 4] = [
     ("ok", OpExpect::Ok),
@@ -150,10 +154,10 @@ impl<'r, 'n> Reader<'r, 'n> {
         self.can_perform(function, fields, out);
         let is_read = matches!(function, OpFunction::Get | OpFunction::Members);
         let at = self.optional(fields, "at", &[Type::Node], out);
-        let via = if matches!(at, Ok(Some(_))) {
-            Some(Via::Any)
+        let (answered_by, via) = if matches!(at, Ok(Some(_))) {
+            (one_of(fields, "answered-by", AnsweredBy::Node, ANSWERED_BY, out), Some(Via::Any))
         } else {
-            one_of(fields, "via", Via::Any, VIA, out)
+            (Some(AnsweredBy::Node), one_of(fields, "via", Via::Any, VIA, out))
         };
         let key = required(fields, ("key", "key: k"), out, key);
         let (value, expected) = self.values(function, fields, out);
@@ -195,6 +199,7 @@ impl<'r, 'n> Reader<'r, 'n> {
                 ttl_seconds: ttl_seconds?,
             },
             at: at.ok()?,
+            answered_by: answered_by?,
             via: via?,
             name: name?,
             expect: expect?,

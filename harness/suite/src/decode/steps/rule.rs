@@ -20,7 +20,7 @@ pub(super) fn read(entry: &MapEntry, vocabulary: &Vocabulary, out: &mut Diagnost
     let must = required(&mut fields, ("must", "must: Sync the vote before you answer."), out, text);
     let question = fields.take("question").and_then(|entry| text(&entry.value, out));
     let keys = list(&mut fields, "keys", out, text);
-    let known = [check_names(vocabulary), OF_EVERY_RUN.into()].concat();
+    let known = check_names(vocabulary);
     let checks = list(&mut fields, "checks", out, |node, out| name(node, "check", &known, out));
     let cuts_log = one_of(&mut fields, "cuts-log", false, [("true", true), ("false", false)], out);
     fields.finish(out);
@@ -48,7 +48,7 @@ impl<'n> Reader<'_, 'n> {
 }
 
 fn check_names(vocabulary: &Vocabulary) -> Vec<&'static str> {
-    vocabulary.checks.iter().map(|check| check.entry.name).collect()
+    vocabulary.checks.iter().map(|check| check.entry.name).chain(OF_EVERY_RUN).collect()
 }
 
 fn text(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
