@@ -7,8 +7,10 @@
 pub mod mutated;
 
 use std::cell::RefCell;
+use std::io::Write;
 use std::ops::Range;
 use std::process::ExitCode;
+use std::time::{Duration, Instant};
 
 #[doc(hidden)]
 pub use inventory::submit;
@@ -25,6 +27,9 @@ const SEED: &str = "RAFTCHECK_TEST_SEED";
 
 /// If this variable is set, [`rounds`] returns all rounds.
 const FULL_ROUNDS: &str = "RAFTCHECK_TEST_FULL_ROUNDS";
+
+/// The variable that names a file, to which each [`trial`] appends its time in seconds and its name.
+const TIMES: &str = "RAFTCHECK_TEST_TIMES";
 
 /// By default, a test does one round in this many.
 const QUICK_DIVISOR: u32 = 20;
@@ -91,13 +96,22 @@ pub fn skipped_by(test: impl FnOnce()) -> Vec<String> {
 /// A test for [`run`]. It gets a thread with its name, which a panic prints.
 pub fn trial(name: String, test: impl FnOnce() + Send + 'static) -> Trial {
     Trial::ignorable_test(name.clone(), move || {
-        let thread = std::thread::Builder::new().name(name).spawn(|| skipped_by(test))?;
-        let skipped = thread.join().map_err(|_| Failed::from("its panic is printed above"))?;
+        let begun = Instant::now();
+        let ended = std::thread::Builder::new().name(name.clone()).spawn(|| skipped_by(test))?.join();
+        record_time(&name, begun.elapsed())?;
+        let skipped = ended.map_err(|_| Failed::from("its panic is printed above"))?;
         if skipped.is_empty() {
             return Ok(Completion::Completed);
         }
         Ok(Completion::ignored_with(format!("not tested: {}", skipped.join("; "))))
     })
+}
+
+fn record_time(name: &str, took: Duration) -> std::io::Result<()> {
+    let Some(path) = std::env::var_os(TIMES) else { return Ok(()) };
+    // One write keeps the lines of parallel tests apart.
+    let line = format!("{:7.1} s  {name}\n", took.as_secs_f64());
+    std::fs::File::options().create(true).append(true).open(path)?.write_all(line.as_bytes())
 }
 
 /// Runs the tests that the command line selects, `threads` at a time unless it says otherwise.
