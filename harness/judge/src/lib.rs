@@ -230,20 +230,9 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     }
 
     // Coverage is derived only now, so that a dropped check does not count as tested.
-    let troubles = reported::troubles(suite, dir);
-    let exceptions = Exceptions::of_run(suite, dir, recorded);
-    let crash_notes = remarks_on_crashes(suite, &exceptions, &troubles, recorded);
-    remarks.extend(crash_notes.iter().cloned());
+    let mut exercised = Exercised { audit: audit.coverage, ..exercised(plan, dir, recorded, &checks) };
+    remarks.extend(exercised.crash_notes.iter().cloned());
     remarks.extend(remarks_on_nodes(recorded));
-    let logged =
-        troubles.into_iter().filter(|trouble| !trouble.is_excused).map(|trouble| trouble.text).collect();
-    let mut exercised = Exercised {
-        logged,
-        exceptions,
-        crash_notes,
-        audit: audit.coverage,
-        ..Exercised::new(plan, recorded, &checks)
-    };
     let of_record = recorded.record.as_ref().map(|record| unchecked::of_record(suite, record));
     let unchecked = [
         unchecked::omissions(plan, dir, recorded, &checks),
@@ -287,6 +276,16 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
         refusal,
         remarks,
     }
+}
+
+/// What the run has exercised, with the trouble that its nodes have logged.
+fn exercised(plan: &Plan, dir: &RunDir, recorded: &RecordedRun, checks: &[Check]) -> Exercised {
+    let troubles = reported::troubles(&plan.suite, dir);
+    let exceptions = Exceptions::of_run(&plan.suite, dir, recorded);
+    let crash_notes = remarks_on_crashes(&plan.suite, &exceptions, &troubles, recorded);
+    let logged =
+        troubles.into_iter().filter(|trouble| !trouble.is_excused).map(|trouble| trouble.text).collect();
+    Exercised { logged, exceptions, crash_notes, ..Exercised::new(plan, recorded, checks) }
 }
 
 fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::Result<Judgement> {
@@ -365,11 +364,14 @@ fn verdicts(dir: &RunDir, recorder: RecorderExit, limits: &JudgeLimits) -> io::R
     };
     judged.exercised.omissions.extend(unchecked::of_verdicts(&judged, &recorded));
     rule::add(suite, &recorded, &mut judged);
-    // The store file can remove these causes, so the gate must not pass over them.
-    let is_too_small = recorded.record.as_ref().is_some_and(limitations::needs_higher_limit);
-    let is_mistake = is_too_small || (examined.is_store_file_wrong && judged.rule.is_none());
-    judged.is_gap = is_gap(&plan, &judged) && !is_mistake;
+    judged.is_gap = is_gap(&plan, &judged) && !is_mistake(&recorded, &judged, examined.is_store_file_wrong);
     Ok(Judgement { room: limits.memory.saturating_sub(recorded.history.bytes()), judged, recorded, plan })
+}
+
+/// Whether the store file can remove the cause of a missing verdict. The gate must not pass over such a run.
+fn is_mistake(recorded: &RecordedRun, judged: &Judged, is_store_file_wrong: bool) -> bool {
+    recorded.record.as_ref().is_some_and(limitations::needs_higher_limit)
+        || (is_store_file_wrong && judged.rule.is_none())
 }
 
 /// The scenario of a rule may be missed, and so may the fault of a suite that the gate has added. Any other run that is inconclusive may hide a violation.
