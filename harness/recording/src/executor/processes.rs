@@ -180,6 +180,10 @@ impl StepExecutor {
     /// Ends the faults that have kept a node down or paused, because the node runs.
     async fn release(&self, node: NodeId) -> Done<()> {
         let mut active = self.active.lock().await;
+        // The node may have exited since its start. The end of its fault would then start it once more.
+        if self.cluster.process(node) == ProcessState::Down {
+            return Ok(());
+        }
         active.ended.remove(&node);
         for id in active.nodes.remove(&node).unwrap_or_default() {
             undone(id, self.faults.hand_back(id, RestoredBy::Step).await?)?;
