@@ -150,7 +150,12 @@ async fn run(directory: &Path) -> Result<Exit, String> {
     let mut reporter = recording::reporter::Reporter::new(cluster.clone())?;
     let mut trial = Trial::new(cluster);
     let mut mistakes = examine(&mut trial, directory, begun).await;
+    let can_restore = mistakes.is_empty();
+    // A restored cluster begins its terms anew, so its logs must not be compared with the earlier ones.
     mistakes.extend(trial.logs(&mut reporter));
+    if can_restore {
+        mistakes.extend(trial.backup().await.err());
+    }
     let unshared = trial.cluster.unshared_file(|| system_use.build().ok()).await;
     // The other mistakes may only be consequences of these.
     let causes =
@@ -244,7 +249,6 @@ async fn examine(trial: &mut Trial, directory: &Path, begun: Instant) -> Vec<Str
             if mistakes.is_empty() {
                 mistakes.extend(trial.actions().await);
                 mistakes.extend(trial.storage());
-                mistakes.extend(trial.backup().await.err());
             }
         }
         Ok(_) => {}
