@@ -86,15 +86,20 @@ pub(crate) fn judge(plan: &Plan, recorded: &RecordedRun) -> JudgedApplication {
             leave_out(format!("whether `{name}` is equal, because only one node answers it"));
         }
     }
+    let mut is_load_unproven = false;
     if let Some(load) = &application.load {
         judged.refusal = load_failures::without_fault(&plan.suite, recorded, load);
-        let doubt = judged.refusal.clone().or_else(|| load_failures::after_restore(recorded, load));
+        let unproven =
+            judged.refusal.clone().or_else(|| load_failures::without_control(&plan.suite, recorded, load));
+        is_load_unproven = unproven.is_some() && load.violations.is_empty();
+        let doubt = unproven.or_else(|| load_failures::after_restore(recorded, load));
         judged.remarks.extend(load_failures::remark(load).filter(|_| judged.refusal.is_none()));
         doubts.extend(doubt.map(|why| (LOAD, why)));
     }
     let starts = application.load.as_ref().map_or(0, |load| load.starts);
     for (name, examined, unit) in [(INVARIANTS, answers, "answers"), (LOAD, starts, "starts")] {
-        let verdict = match failures(name, &facts, record, &recorded.restores).into_iter().next() {
+        let failure = failures(name, &facts, record, &recorded.restores).into_iter().next();
+        let verdict = match failure.filter(|_| name != LOAD || !is_load_unproven) {
             Some(Failure { summary, evidence, .. }) => violated(summary, evidence),
             None if let Some(why) = doubts.remove(name) => undecided(why),
             None if examined > 0 => Verdict::Holds(Coverage::new(examined, unit)),
@@ -181,7 +186,7 @@ fn of_load(load: &LoadRecord, restores: &Restores) -> Option<Failure> {
         }
         _ => return None,
     };
-    let evidence = |LoadExit { at, node, code, last_lines }: &LoadExit| {
+    let evidence = |LoadExit { at, node, code, last_lines, .. }: &LoadExit| {
         let said = visible(&last_lines.join(" | ")).to_string();
         Evidence::event(
             *at,

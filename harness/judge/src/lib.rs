@@ -244,6 +244,7 @@ fn examine(plan: &Plan, dir: &RunDir, recorded: &mut RecordedRun, limits: &Judge
     remarks.extend(exercised.add_unchecked(unchecked.concat()));
     let of_store_file = vacuity::of_store_file(plan, recorded, &exercised)
         .or(application.vacuous)
+        .or_else(|| unchecked::wrong_status(plan, dir, recorded))
         .or_else(|| unchecked::failing_calls(dir, &exercised));
     let is_store_file_wrong = of_store_file.is_some();
     let vacuous = of_store_file

@@ -45,6 +45,9 @@ pub struct LoadRecord {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LoadExit {
+    /// When the command was started. Older runs do not say.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since: Option<Nanos>,
     pub at: Nanos,
     /// The node that its placeholders have described.
     pub node: NodeId,

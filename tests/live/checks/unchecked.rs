@@ -35,3 +35,22 @@ fn a_role_that_prints_nothing_is_not_covered_by_another() {
     let store = twin("echo").nodes(2).store(roles).suite("checks: [echoes, never]");
     store.run().exits(0).notes("not checked: `never` of the role `quiet`");
 }
+
+#[test]
+fn a_status_without_its_number_is_a_mistake_of_the_store_file() {
+    let run = |pointer: &str| {
+        let status = format!("status: {{ get: /status, commit: {pointer} }}");
+        twin("echo").store(&status).faults(&["kill: { target: n1, for: 100ms }"]).run()
+    };
+    run("/commit").exits(0);
+    run("/comit").exits(4).done.prints("`status` found no `commit` at any node");
+}
+
+#[test]
+fn a_named_never_has_to_see_its_log_files() {
+    let run = |file: &str| {
+        twin("echo").store(&format!("logs: {{ never: PANIC, files: {file} }}")).suite("checks: [never]").run()
+    };
+    run("store.log").exits(0);
+    run("sotre.log").exits(4).done.prints("No node wrote a line to sotre.log");
+}

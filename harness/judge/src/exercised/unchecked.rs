@@ -262,12 +262,27 @@ fn is_question(dir: &RunDir) -> bool {
     std::fs::read(dir.file("suite.yaml")).is_ok_and(|text| suite::has_any_key(&text, &["question"]))
 }
 
+/// A suite that names `never` is about the logs, so other lines of the nodes do not make up for a file that stayed empty.
+fn unread_named_log(plan: &Plan, dir: &RunDir) -> Option<String> {
+    find(&plan.suite, "never").filter(|used| used.named && plan.demands.every_fault)?;
+    reported::unused::unread_log(&plan.suite.system.facts(), dir)
+}
+
+/// Why the store file has to be corrected, if its `status` lacks a number. A scenario or an episode may end before a status comes.
+pub(crate) fn wrong_status(plan: &Plan, dir: &RunDir, recorded: &RecordedRun) -> Option<String> {
+    let is_long = plan.demands.every_fault && plan.demands.every_node && plan.suite.script.is_none();
+    (is_long && recorded.is_whole())
+        .then(|| reported::unused::absent_number(&plan.suite.system.facts(), dir))?
+}
+
 /// Why the calls say too little for a pass, if too few of them succeed without a fault.
 pub(crate) fn failing_calls(dir: &RunDir, exercised: &Exercised) -> Option<String> {
     let calls = exercised.call_success.failing().filter(|_| !is_question(dir))?;
     let hint = match calls.have_read_nothing() {
         true => ". Check that function with `raftcheck try`",
-        false => ". If the store limits its rate, state a lower `rate` under `client.limits` in its file",
+        false => {
+            ". Check that function with `raftcheck try`. If the store limits its rate, state a lower `rate` under `client.limits` in its file"
+        }
     };
     Some(calls.text(Language::En) + hint)
 }
@@ -277,6 +292,7 @@ pub(crate) fn vacuity(plan: &Plan, dir: &RunDir, recorded: &RecordedRun, checks:
     let suite = &plan.suite;
     let is_about_locks = plan.demands.every_fault && suite.script.is_none() && suite.workload.also.is_empty();
     let idle = idle_named_check(plan, recorded, checks)
+        .or_else(|| unread_named_log(plan, dir))
         .or_else(|| uncontended_locks(recorded, checks).filter(|_| is_about_locks));
     idle.filter(|_| !is_question(dir)).or_else(|| idle_history_checks(&plan.suite, recorded, checks))
 }

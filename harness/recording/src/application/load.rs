@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use checker::history::visible;
 use cluster::running_clock::RunningInstant;
-use rundir::Phase;
 use rundir::application::{LOAD_FOLDER, LoadExit, LoadRecord, LoadTrial};
+use rundir::{Nanos, Phase};
 use stores::application::{LOAD_FOLDER_PREFIX, LoadCommand, LoadProcess, LoadSetting};
 use stores::described::{ASSERTIONS_FILES, ASSERTIONS_VARIABLE};
 use stores::node_directory::SHARED;
@@ -30,6 +30,8 @@ const PAUSE: Duration = Duration::from_millis(100);
 const WORKS_AFTER: Duration = Duration::from_secs(1);
 /// On the recovered cluster, a load that has never ended works if it outlasts the usual timeouts.
 const ENDLESS_WORKS_AFTER: Duration = Duration::from_secs(5);
+/// Such a load must also outlast its starts that have failed, up to this age. It may be one that always fails at its end.
+const FAILING_AGE_MAX: Duration = Duration::from_secs(30);
 /// The longest that `prepare` may take.
 const PREPARE_LIMIT: Duration = Duration::from_secs(120);
 /// How long a load may take to exit after SIGTERM.
@@ -84,6 +86,10 @@ pub(crate) struct Load {
     running: Option<(LoadProcess, RunningInstant)>,
     /// The longest time after which the command has exited with 0.
     longest_success: Duration,
+    /// The longest time after which it has failed.
+    longest_failure: Duration,
+    /// When the last command was started, on the clock of the run.
+    since: Option<Nanos>,
 }
 
 impl Load {
@@ -107,6 +113,8 @@ impl Load {
             turn: 0,
             running: None,
             longest_success: Duration::ZERO,
+            longest_failure: Duration::ZERO,
+            since: None,
         }
     }
 
@@ -135,7 +143,7 @@ impl Load {
             }
         };
         let took = self.reap();
-        let exit = LoadExit { at: self.application.clock.now(), node: self.node(), code, last_lines };
+        let exit = self.exit(code, last_lines);
         self.turn += usize::from(code != 0);
         if command == LoadCommand::Run {
             self.note_exit(&exit, took);
@@ -144,12 +152,17 @@ impl Load {
         Some(exit)
     }
 
+    fn exit(&self, code: i32, last_lines: Vec<String>) -> LoadExit {
+        LoadExit { since: self.since, at: self.application.clock.now(), node: self.node(), code, last_lines }
+    }
+
     fn poll(&mut self, command: LoadCommand) -> io::Result<Option<(i32, Vec<String>)>> {
         let Some((process, _)) = &mut self.running else {
             let cluster = &self.application.cluster;
             let spec = cluster.spec(self.node()).ok_or(io::ErrorKind::NotFound)?;
             self.running =
                 Some((cluster.system().start_load(&spec, command, &self.setting)?, RunningInstant::now()));
+            self.since = Some(self.application.clock.now());
             self.note(|record| record.starts += u64::from(command == LoadCommand::Run));
             return Ok(None);
         };
@@ -176,9 +189,8 @@ impl Load {
     }
 
     fn note_exit(&mut self, exit: &LoadExit, took: Duration) {
-        if exit.code == 0 {
-            self.longest_success = self.longest_success.max(took);
-        }
+        let longest = if exit.code == 0 { &mut self.longest_success } else { &mut self.longest_failure };
+        *longest = took.max(*longest);
         let is_violation = self.is_violation(exit);
         self.note(|record| match exit.code {
             0 => {
@@ -260,8 +272,10 @@ impl Load {
         if has_recovered {
             // A load may check its data at its end, and may fail only after a timeout. So one that has ended before must do so again.
             let (since, ends) = (application.clock.now(), self.note(|record| record.successes > 0));
-            let enough =
-                if ends { 2 * self.longest_success + application.limit } else { ENDLESS_WORKS_AFTER };
+            let enough = match ends {
+                true => 2 * self.longest_success + application.limit,
+                false => (self.longest_failure + WORKS_AFTER).clamp(ENDLESS_WORKS_AFTER, FAILING_AGE_MAX),
+            };
             let trial = match self.until_it_works(LoadCommand::Run, |age| age > enough).await {
                 Err(exits) => LoadTrial::Fails { since, exits },
                 Ok(()) if ends && self.running.is_some() => LoadTrial::Undecided,
@@ -282,8 +296,7 @@ impl Load {
             exit = process.exit_code().ok().flatten().map(|code| (code, process.last_lines(LINES_KEPT)));
         }
         let took = self.reap();
-        let (at, node) = (self.application.clock.now(), self.node());
-        let exit = exit.map(|(code, last_lines)| LoadExit { at, node, code, last_lines });
+        let exit = exit.map(|(code, last_lines)| self.exit(code, last_lines));
         if let Some(exit) = exit.filter(|exit| self.is_violation(exit) && exit.code != TERMINATED) {
             self.note_exit(&exit, took);
         }
