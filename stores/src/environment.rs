@@ -50,6 +50,29 @@ pub fn referenced(text: &str) -> impl Iterator<Item = &str> {
     REFERENCE.captures_iter(text).filter_map(|found| Some(found.get(1)?.as_str()))
 }
 
+/// Each reference in a text with its variable, also if it is misspelt, as `{env:NAME}` is. `${env:NAME}` belongs to another language.
+pub fn attempted_references(text: &str) -> impl Iterator<Item = (&str, &str)> {
+    static ATTEMPT: LazyLock<Regex> = LazyLock::new(|| {
+        Regex::new(r"\{ *[Ee][Nn][Vv][A-Za-z]*: *([A-Za-z0-9_]+) *\}").expect("a valid pattern")
+    });
+    ATTEMPT.captures_iter(text).filter_map(|found| {
+        let (whole, name) = (found.get(0)?, found.get(1)?.as_str());
+        let is_foreign =
+            text[..whole.start()].ends_with(['$', '%', '{']) || !name.contains(char::is_uppercase);
+        (whole.as_str() == reference(name) || !is_foreign).then_some((whole.as_str(), name))
+    })
+}
+
+/// Fails if the value of a setting has a misspelt reference, which would reach the store as it stands.
+pub fn refuse_misspelt(value: &str) -> Result<(), String> {
+    match attempted_references(value).find(|(written, name)| *written != reference(name)) {
+        Some((written, name)) => {
+            Err(format!("`{written}` refers to no variable: write `{}`", reference(name)))
+        }
+        None => Ok(()),
+    }
+}
+
 /// The variables of this process that may hold a secret. A store gets only those that it names.
 pub fn private_variables() -> impl Iterator<Item = (String, String)> {
     let private = std::env::vars_os().filter(|(name, value)| !is_public(name, value));

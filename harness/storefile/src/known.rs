@@ -52,12 +52,36 @@ impl KnownNames {
 
     /// Reports the placeholders of a text that are unknown or misspelt.
     pub(crate) fn check(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
-        for problem in placeholders(text).filter_map(|found| self.problem(text, &found, place)) {
+        self.check_among(placeholders(text), text, place, out);
+    }
+
+    /// Like [`Self::check`], for a text that a program reads. It may have names of its own, as in `${dir}` and `%{http_code}`.
+    pub(crate) fn check_for_program(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
+        let is_ours = |found: &Placeholder<'_>| {
+            self.has(found.name) || !text[..found.range.start].ends_with(['$', '%'])
+        };
+        self.check_among(placeholders(text).filter(is_ours), text, place, out);
+    }
+
+    fn check_among<'t>(
+        &self,
+        found: impl Iterator<Item = Placeholder<'t>>,
+        text: &str,
+        place: &SourceSpan,
+        out: &mut Diagnostics,
+    ) {
+        for problem in found.filter_map(|found| self.problem(text, &found, place)) {
             out.push(problem);
         }
         for (written, word) in words_in_braces(text) {
             let meant = self.names.iter().find(|name| letters(name) == letters(word));
-            if let Some(meant) = meant.filter(|_| !can_be_a_name(word) && word.contains(char::is_lowercase)) {
+            // Other languages write their names in capitals, but not as a whole word or as the beginning of a path.
+            let stands_alone = text
+                .strip_prefix(written)
+                .is_some_and(|rest| rest.is_empty() || rest.starts_with(['/', ':']));
+            if let Some(meant) =
+                meant.filter(|_| !can_be_a_name(word) && (word.contains(char::is_lowercase) || stands_alone))
+            {
                 out.push(self.no_placeholder(written, place).label(format!("did you mean `{{{meant}}}`?")));
             }
         }
@@ -66,12 +90,12 @@ impl KnownNames {
 
     /// Refuses `{environment:NAME}`, which only the value of a setting may have.
     fn refuse_references(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
-        for name in environment::referenced(text) {
-            let (written, setting) = (environment::reference(name), name.to_ascii_lowercase());
+        for (written, name) in environment::attempted_references(text) {
+            let (reference, setting) = (environment::reference(name), name.to_ascii_lowercase());
             let problem =
-                Diagnostic::new(self.narrow(place, "", &written), "only a setting can refer to a variable");
+                Diagnostic::new(self.narrow(place, "", written), "only a setting can refer to a variable");
             out.push(problem.help(format!(
-                "add `settings: {{ {setting}: {{ default: \"{written}\" }} }}`, and write `{{{setting}}}` here"
+                "add `settings: {{ {setting}: {{ default: \"{reference}\" }} }}`, and write `{{{setting}}}` here"
             )));
         }
     }
@@ -94,6 +118,10 @@ impl KnownNames {
     pub(crate) fn check_sent(&self, text: &str, place: &SourceSpan, out: &mut Diagnostics) {
         self.check(text, place, out);
         self.refuse_variables(text, place, out);
+        let spaced = text.strip_prefix("{ ").and_then(|rest| rest.strip_suffix(" }"));
+        if let Some(meant) = spaced.filter(|name| self.has(name)) {
+            out.push(self.no_placeholder(text, place).label(format!("did you mean `{{{meant}}}`?")));
+        }
         for (written, word) in words_in_braces(text).filter(|(_, word)| !can_be_a_name(word)) {
             // `check` has reported the other spellings of a known name.
             match self.names.iter().find(|name| letters(name) == letters(word)) {
@@ -162,7 +190,13 @@ impl KnownNames {
         let words: Vec<&str> = self.names.iter().map(String::as_str).collect();
         let label =
             if known { String::new() } else { suggest::did_you_mean(name, &words).unwrap_or_default() };
-        Some(Diagnostic::new(place, message).label(label).help(self.listed()))
+        let problem = Diagnostic::new(place, message).label(label.clone()).help(self.listed());
+        Some(match known || !label.is_empty() {
+            true => problem,
+            false => problem.help(
+                "to keep the braces, make this text the value of a setting, and write the setting here",
+            ),
+        })
     }
 
     /// The place of a part of a text that may have many lines. `before` is the text up to that part.

@@ -1,6 +1,7 @@
 //! The placeholders that a store file makes itself: `settings:`, `members:` and `lists:`.
 
 use stores::described::{FUNCTIONS, MemberList, MemberScope, StoreSetting, placeholders};
+use stores::environment;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
@@ -81,6 +82,9 @@ pub(crate) fn settings(entry: Option<&MapEntry>, out: &mut Diagnostics) -> Vec<S
         // `{name}` and the like may be meant for a client program, which gets the settings as they are.
         for item in items(given) {
             let YamlValue::Scalar(value) = &item.value else { continue };
+            if let Err(why) = environment::refuse_misspelt(&value.text) {
+                out.push(Diagnostic::new(item.place.clone(), why));
+            }
             if let Some(found) = placeholders(&value.text)
                 .find(|found| ["data", "folder", "address", "members", "others"].contains(&found.name))
             {

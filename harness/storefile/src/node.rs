@@ -319,7 +319,7 @@ fn files(fields: &mut Fields<'_>, known: &KnownNames, out: &mut Diagnostics) -> 
             _ => (&entry.value, WriteTime::AtEachStart),
         };
         let Some(text) = scalar(node, "the text of the file, or `{ once: text }`", out) else { continue };
-        known.check(&text.text, &node.place, out);
+        known.check_for_program(&text.text, &node.place, out);
         files.push(NodeFile { path: entry.key.clone(), text: text.text.clone(), written });
     }
     files

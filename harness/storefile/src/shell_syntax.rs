@@ -10,19 +10,24 @@ use super::known::{KnownNames, is_variable};
 
 const OPERATORS: [char; 5] = ['&', '|', ';', '<', '>'];
 /// The words of a list that no program expects as arguments.
-const OPERATOR_WORDS: [&str; 7] = ["&&", "||", "|", ">", ">>", "<", "2>&1"];
+const OPERATOR_WORDS: [&str; 10] = ["&&", "||", "|", "&", ";", ">", ">>", "<", "2>", "2>&1"];
 
 /// `words` are the words of the command in `node`.
 pub(crate) fn refuse(node: &YamlNode, words: &[String], known: &KnownNames, out: &mut Diagnostics) {
     // The script of a shell or an interpreter has dollars of its own.
     let has_script =
         (1..words.len()).any(|at| is_script(words, at) || ["-c", "-e", "-S"].contains(&&*words[at - 1]));
+    // `find` ends the command of `-exec` with a semicolon.
+    let runs_command = words.iter().any(|word| word.starts_with("-exec"));
+    let is_operator =
+        |word: &&String| OPERATOR_WORDS.contains(&word.as_str()) && !(runs_command && *word == ";");
+    let is_known = |name: &str| known.has(name);
     let found = match &node.value {
-        YamlValue::Scalar(command) => first_in_text(&command.text, has_script),
-        _ => words.iter().find(|word| OPERATOR_WORDS.contains(&word.as_str())).cloned().or_else(|| {
+        YamlValue::Scalar(command) => first_in_text(&command.text, has_script, &is_known),
+        _ => words.iter().find(is_operator).cloned().or_else(|| {
             let mut dollars =
                 words.iter().flat_map(|word| word.match_indices('$').map(|(at, _)| &word[at..]));
-            dollars.find_map(expansion).filter(|_| !has_script)
+            dollars.find_map(|rest| expansion(rest, &is_known)).filter(|_| !has_script)
         }),
     };
     let assignment =
@@ -44,7 +49,7 @@ pub(crate) fn refuse(node: &YamlNode, words: &[String], known: &KnownNames, out:
 }
 
 /// The first part of a command that a shell would interpret, apart from its quotes.
-fn first_in_text(text: &str, has_script: bool) -> Option<String> {
+fn first_in_text(text: &str, has_script: bool, is_known: &dyn Fn(&str) -> bool) -> Option<String> {
     let text = text.trim();
     let (mut quote, mut word_start, mut previous_word) = (None, 0, "");
     let mut signs = text.char_indices();
@@ -56,8 +61,12 @@ fn first_in_text(text: &str, has_script: bool) -> Option<String> {
             (Some('\''), _) => {}
             (_, '\\') => drop(signs.next()),
             (Some(_), '$' | '`') if has_script => {}
-            (_, '$' | '`') if let Some(found) = expansion(rest) => return Some(found),
+            (_, '$' | '`') if let Some(found) = expansion(rest, is_known) => return Some(found),
             (Some(_), _) => {}
+            // Between quotes, this may be a name of another language, such as `$set`.
+            (_, '$') if let Some((found, _)) = variable(rest).filter(|_| !rest.starts_with("${")) => {
+                return Some(found.to_owned());
+            }
             (_, '\'' | '"') => quote = Some(sign),
             (_, '#') if at == word_start => drop(signs.find(|(_, sign)| *sign == '\n')),
             (_, '\n') if !rest[1..].starts_with([' ', '\t', '\n', '-', '#']) => return Some("\n".to_owned()),
@@ -78,19 +87,30 @@ fn first_in_text(text: &str, has_script: bool) -> Option<String> {
 }
 
 /// The substitution of a variable or a command with which this text begins.
-fn expansion(text: &str) -> Option<String> {
+fn expansion(text: &str, is_known: &dyn Fn(&str) -> bool) -> Option<String> {
     if let Some(opening) = ["$(", "`"].into_iter().find(|opening| text.starts_with(opening)) {
         return Some(opening.to_owned());
     }
+    let (written, name) = variable(text)?;
+    (is_variable(name) || (written.ends_with('}') && !is_known(name))).then(|| written.to_owned())
+}
+
+/// The `$name` or `${name}` with which this text begins, and its name.
+fn variable(text: &str) -> Option<(&str, &str)> {
     let inner = text.strip_prefix("${").or(text.strip_prefix('$'))?;
     let name = inner.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '_').next()?;
     let closing = usize::from(text.starts_with("${") && inner[name.len()..].starts_with('}'));
-    is_variable(name).then(|| text[..text.len() - inner.len() + name.len() + closing].to_owned())
+    let written = &text[..text.len() - inner.len() + name.len() + closing];
+    (name.starts_with(char::is_lowercase) || is_variable(name)).then_some((written, name))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    fn is_known(name: &str) -> bool {
+        name == "value"
+    }
 
     #[test]
     fn what_a_shell_would_interpret_is_found() {
@@ -105,22 +125,24 @@ mod tests {
             ("a \"--key=${KEY}\"", "${KEY}"),
             ("a $HOME/x", "$HOME"),
             ("a $(date)", "$("),
+            ("a $data_dir/x", "$data_dir"),
+            ("a ${dir}/x", "${dir}"),
             ("a x\nb y\n", "\n"),
         ] {
-            assert_eq!(first_in_text(command, false).as_deref(), Some(found), "{command}");
+            assert_eq!(first_in_text(command, false, &is_known).as_deref(), Some(found), "{command}");
         }
     }
 
     #[test]
     fn what_a_shell_would_pass_on_is_not() {
         for command in [
-            r#"a '&&' "x;y" \| '$HOME' \$HOME 5$ $ORIGIN/lib a~/b"#,
+            r#"a '&&' "x;y" \| '$HOME' \$HOME 5$ $ORIGIN/lib a~/b "{$set: 1}" $.path ${value}"#,
             "postgres -c listen_addresses=* --bind *:80",
             "java -cp lib/* Main # one; two",
             "a x \\\nb\n  y\n--z\n",
         ] {
-            assert_eq!(first_in_text(command, false), None, "{command}");
+            assert_eq!(first_in_text(command, false, &is_known), None, "{command}");
         }
-        assert_eq!(first_in_text(r#"sh -c "echo $HOME > x""#, true), None);
+        assert_eq!(first_in_text(r#"sh -c "echo $HOME > x""#, true, &is_known), None);
     }
 }

@@ -68,6 +68,12 @@ fn what_would_be_read_as_something_else_is_refused() {
         ("./jar", "MODE=fast ./jar", "`MODE=fast` has no effect"),
         ("{address}", "${data}", "keeps its `$`"),
         ("{address}", "{Address}", "did you mean `{address}`?"),
+        ("{address}", "{DATA}/log", "did you mean `{data}`?"),
+        ("{address}", "\"${dir}\"", "`${dir}` has no effect"),
+        ("{address}", "{env:HOME}", "only a setting can refer"),
+        ("{address}", "'{print}'", "make this text the value of a setting"),
+        ("{value}", "{ value }", "did you mean `{value}`?"),
+        ("client:", "settings: { a: { default: '{enviroment:B}' } }\nclient:", "write `{environment:B}`"),
         ("/v/{key}", "/v/{KEY}", "did you mean `{key}`?"),
         ("/v/{key}", "/v/{myKey}", "`{myKey}` is no placeholder"),
         ("{value}", "{valeu:base64}", "stands for nothing"),
@@ -219,6 +225,9 @@ fn a_near_miss_of_a_known_action_gets_a_warning() {
 fn right_files_get_no_warning() {
     for (old, new) in [
         ("./jar {address}", "sh -c 'exec ./jar ${TOKEN} $HOME'"),
+        ("./jar {address}", "sh -c 'dir={data}; exec ./jar ${dir} ${port:-1}'"),
+        ("./jar {address}", "curl -w '%{http_code}'"),
+        ("client:", "files: { a: 'log ${dir} ${env:HOME}' }\nclient:"),
         ("./jar {address}", "perl -e 'print ${X}'"),
         ("client:", "files: { a: 'log ${LOG_DIR}' }\nclient:"),
         ("/v/{key}", "/$SYS/{key}"),

@@ -14,7 +14,7 @@ use super::shell_syntax;
 /// A command of this host.
 pub(crate) fn words(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Vec<String> {
     let words = split(node, out);
-    words.iter().for_each(|word| known.check(word, &node.place, out));
+    words.iter().for_each(|word| known.check_for_program(word, &node.place, out));
     shell_syntax::refuse(node, &words, known, out);
     words
 }

@@ -350,6 +350,7 @@ fn calls(
             let cas = if store.facts.ops.contains(&"cas") { ", cas: 1" } else { "" };
             format!("kind: register, mix: {{ read: 5, write: 4{cas}, delete: 1 }}")
         }
+        (Some("register"), _) if !store.facts.ops.contains(&"cas") => WITHOUT_CAS.to_owned(),
         (Some("watch"), _) if store.facts.ops.contains(&"erase") => WATCH_WITH_ERASE.to_owned(),
         (Some(kind), _) => format!("kind: {kind}"),
         (None, Some(exercise)) => format!("{}, rate: {}", exercise.workload(), exercise.rate()),

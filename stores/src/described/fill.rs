@@ -12,9 +12,9 @@ use base64::Engine;
 use base64::prelude::BASE64_STANDARD;
 use serde::de::IgnoredAny;
 
-use super::Description;
 use super::calls::written_texts;
 use super::shell::{self, Quotes};
+use super::{Description, NodeFile};
 
 /// The placeholders whose values the author of the file has not written.
 const PATHS: [&str; 2] = ["data", "folder"];
@@ -44,7 +44,9 @@ pub fn placeholders(text: &str) -> impl Iterator<Item = Placeholder<'_>> {
         };
         let word = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '-' | '_');
         let is_name = name.starts_with(|c: char| c.is_ascii_lowercase()) && name.chars().all(word);
-        let is_form = form.is_none_or(|form| !form.is_empty() && form.chars().all(word));
+        // A shell writes a default as `${port:-1}`.
+        let is_form =
+            form.is_none_or(|form| !form.is_empty() && !form.starts_with('-') && form.chars().all(word));
         // Files that are older than `{shared}` may have a text such as `{shared:true}`.
         let is_text = name == "shared" && form.is_some_and(|form| form != "base64");
         (is_name && is_form && !is_text).then_some(Placeholder { range: start..start + end + 2, name, form })
@@ -83,6 +85,27 @@ pub(super) fn fill(text: &str, values: &PlaceholderValues, escaping: Escaping) -
             Escaping::Plain | Escaping::Form | Escaping::Json => filled.push_str(value),
         }
     })
+}
+
+pub(super) fn is_json_template(text: &str) -> bool {
+    let start = text.trim_start();
+    start.starts_with(['{', '[', '"']) && placeholders(start).next().is_none_or(|first| first.range.start > 0)
+}
+
+/// A text that may be JSON, filled in. A setting or a list may be a piece of JSON itself, so a text that is right as it stands is left alone.
+pub(super) fn fill_text(text: &str, values: &PlaceholderValues) -> String {
+    let is_json = |text: &str| serde_json::from_str::<IgnoredAny>(text).is_ok();
+    let plain = fill(text, values, Escaping::Plain);
+    let escaped = (is_json_template(text) && !is_json(&plain)).then(|| fill(text, values, Escaping::Json));
+    escaped.filter(|escaped| is_json(escaped)).unwrap_or(plain)
+}
+
+/// The text of a file of a node, filled in. In the script of a shell, values stay texts as they do in a command.
+pub(super) fn fill_file(store: &Description, file: &NodeFile, values: &PlaceholderValues) -> String {
+    match store.as_script(file) {
+        Some(command) => fill_command(store, &command, values).pop().unwrap_or_default(),
+        None => fill_text(&file.text, values),
+    }
 }
 
 /// The words of a command of this store, filled in. In the script of a shell, a value stays text, and only its spaces split it outside
@@ -209,6 +232,13 @@ mod tests {
         let values =
             [("key", "a/b"), ("value", "7")].map(|(name, value)| (name.to_owned(), value.to_owned()));
         fill(text, &values.into(), Escaping::Plain)
+    }
+
+    #[test]
+    fn a_value_is_escaped_in_a_text_that_is_json() {
+        let values = [("v".to_owned(), r#"a"b"#.to_owned())].into();
+        assert_eq!(fill_text(r#"{"v": "{v}"}"#, &values), r#"{"v": "a\"b"}"#);
+        assert_eq!(fill_text("[server]\nv = {v}", &values), "[server]\nv = a\"b");
     }
 
     #[test]

@@ -12,7 +12,7 @@ use reqwest::header::{
 };
 use serde::de::IgnoredAny;
 
-use super::fill::{Escaping, PlaceholderValues, fill, placeholders};
+use super::fill::{Escaping, PlaceholderValues, fill, fill_text, is_json_template};
 use super::store_answer::{Body, Caveat, StoreAnswer};
 use crate::drivers::http::{HttpError, HttpRequest, HttpResponse};
 
@@ -49,13 +49,8 @@ pub(super) fn request(
 
 /// The body, with its values spelt as its form or its JSON needs them.
 fn filled_body(template: &str, fields: &HeaderMap, values: &PlaceholderValues) -> String {
-    let template_start = template.trim_start();
-    let begins_with_a_value = placeholders(template_start).next().is_some_and(|first| first.range.start == 0);
-    if template_start.starts_with(['{', '[', '"']) && !begins_with_a_value {
-        // A setting or a list may be a piece of JSON itself, so a body that is right as it stands is left alone.
-        let [plain, escaped] =
-            [Escaping::Plain, Escaping::Json].map(|escaping| fill(template, values, escaping));
-        return if !is_json(&plain) && is_json(&escaped) { escaped } else { plain };
+    if is_json_template(template) {
+        return fill_text(template, values);
     }
     let is_form =
         words(fields, CONTENT_TYPE).any(|word| word.starts_with("application/x-www-form-urlencoded"));

@@ -12,7 +12,7 @@ use std::sync::atomic::Ordering;
 use serde::{Deserialize, Serialize};
 
 use super::commands::{AS_ORDINARY_USER, resolve};
-use super::fill::{Escaping, PlaceholderValues, fill, fill_command};
+use super::fill::{Escaping, PlaceholderValues, fill, fill_command, fill_file, fill_text};
 use super::node::Described;
 use super::shell::has_syntax;
 use super::versions::with_program;
@@ -119,7 +119,7 @@ impl Described {
             if let Some(folder) = path.parent() {
                 fs::create_dir_all(folder)?;
             }
-            fs::write(&path, fill(&file.text, &values, Escaping::Plain))?;
+            fs::write(&path, fill_file(&self.description, file, &values))?;
             // A power failure must not take these files away. The store has not written them, so it would not be to blame.
             for part in path.ancestors().take_while(|part| part.starts_with(&node.data_dir)) {
                 fs::File::open(part)?.sync_all()?;
@@ -133,10 +133,7 @@ impl Described {
         let home = home_of(node);
         let values = self.node_placeholders(node);
         let filled = |variables: &[(String, String)]| -> Vec<(String, String)> {
-            variables
-                .iter()
-                .map(|(name, value)| (name.clone(), fill(value, &values, Escaping::Plain)))
-                .collect()
+            variables.iter().map(|(name, value)| (name.clone(), fill_text(value, &values))).collect()
         };
         let mut words = Vec::new();
         if part.services.is_empty() {

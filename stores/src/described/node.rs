@@ -76,6 +76,7 @@ impl Described {
                 let values = choice.values.join(", ");
                 return Err(format!("`{name}` of {} is one of {values}, not `{value}`", description.name));
             }
+            environment::refuse_misspelt(value)?;
             settings.insert(name.clone(), value.clone());
         }
         settings.values_mut().for_each(|value| *value = environment::expand(value).into_owned());

@@ -5,7 +5,7 @@
 use serde_json::Value as Json;
 
 use super::fill::{PlaceholderValues, is_outside_quotes};
-use super::{Description, shell, sql};
+use super::{Description, NodeFile, shell, sql};
 
 /// The keys of a stored description under which statements of SQL stand.
 const STATEMENTS: [&str; 3] = ["sql", "session", "each-transaction"];
@@ -16,6 +16,16 @@ impl Description {
         self.settings
             .iter()
             .any(|setting| setting.name == name && setting.values.iter().any(|own| own == value))
+    }
+
+    /// The command that would run the text of a file, if a shell reads that file.
+    pub(super) fn as_script(&self, file: &NodeFile) -> Option<Vec<String>> {
+        let mut starts = self.parts().flat_map(|part| {
+            let of_services = part.services.iter().map(|service| &service.start);
+            [&part.start, &part.first_start, &part.join_start].into_iter().chain(of_services)
+        });
+        (shell::names_a_shell(&file.text) || starts.any(|words| shell::runs_file(words, &file.path)))
+            .then(|| ["sh", "-c", &file.text].map(str::to_owned).into())
     }
 
     /// Fails if the meaning of a value would depend on whether it is read as text or as code.
@@ -30,7 +40,11 @@ impl Description {
             }
             let stored = serde_json::json!(self);
             let dialect = self.parts().find_map(|part| Some(part.client.sql.as_ref()?.dialect));
-            for (key, texts) in lists_of_texts(&stored) {
+            let scripts = self
+                .parts()
+                .flat_map(|part| &part.files)
+                .filter_map(|file| Some(("files", self.as_script(file)?)));
+            for (key, texts) in lists_of_texts(&stored).into_iter().chain(scripts) {
                 let is_sql = |text: &String| {
                     dialect.is_some_and(|dialect| sql::is_outside_literals(text, name, dialect))
                 };

@@ -68,6 +68,23 @@ pub fn is_script(words: &[String], index: usize) -> bool {
     })
 }
 
+/// Whether the first line of a script names a shell, as `#!/bin/sh` and `#!/usr/bin/env bash` do.
+pub(super) fn names_a_shell(script: &str) -> bool {
+    let interpreter = script.lines().next().and_then(|line| line.strip_prefix("#!"));
+    interpreter.is_some_and(|line| line.split_whitespace().any(|word| SHELLS.contains(&program(word))))
+}
+
+/// Whether a command hands the file with this name to a shell.
+pub(super) fn runs_file(words: &[String], file: &str) -> bool {
+    let words = Vec::from_iter(
+        words.iter().flat_map(|word| word.split_whitespace()).filter(|word| !word.starts_with('-')),
+    );
+    let is_file = |word: &str| Path::new(word.trim_matches(['"', '\'', ';'])).ends_with(file);
+    words.array_windows().any(|[one, next]| {
+        (*one == "." || *one == "source" || SHELLS.contains(&program(one))) && is_file(next)
+    })
+}
+
 fn program(word: &str) -> &str {
     word.rsplit('/').next().unwrap_or(word)
 }
@@ -202,8 +219,8 @@ impl Script {
 mod tests {
     use std::process::Command;
 
-    use super::super::fill::{PlaceholderValues, fill_command, unquotable};
-    use super::super::{Description, StoreSetting};
+    use super::super::fill::{PlaceholderValues, fill_command, fill_file, unquotable};
+    use super::super::{Description, NodeFile, StoreSetting, WriteTime};
 
     const PATH: &str = "/no where/a&b 'c' \"d\" $HOME `e` \\ *\n#f";
 
@@ -233,6 +250,22 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let output = Command::new(&filled[0]).args(&filled[1..]).current_dir(&folder).output().unwrap();
         String::from_utf8(output.stdout).unwrap()
+    }
+
+    #[test]
+    fn a_value_stays_a_text_in_a_file_that_a_shell_reads() {
+        let filled = |start: &str, text: &str| {
+            let file = NodeFile { path: "run.sh".into(), text: text.into(), written: WriteTime::Once };
+            fill_file(
+                &Description { start: words(&Vec::from_iter(start.split(' '))), ..store() },
+                &file,
+                &names(),
+            )
+        };
+        let (script, quoted) = ("echo \"{answer}\"", r#"echo "\$(echo ran) *""#);
+        assert_eq!(filled("bash -e {data}/run.sh", script), quoted);
+        assert_eq!(filled("{data}/run.sh", &format!("#!/bin/sh\n{script}")), format!("#!/bin/sh\n{quoted}"));
+        assert_eq!(filled("server {data}/run.sh", script), "echo \"$(echo ran) *\"");
     }
 
     #[test]

@@ -297,6 +297,10 @@ fn rule(
                 path.map_or_else(|| value.to_owned(), |path| path.display().to_string()),
             );
         }
+        Err(why) if is_open && known.values.is_empty() => {
+            let message = format!("the {noun} `{name}` cannot be `{value}`");
+            out.push(Diagnostic::new(text.value_place.clone(), message).help(why));
+        }
         Err(_) => {
             let values: Vec<&str> = known.values.iter().map(String::as_str).collect();
             let label = suggest::did_you_mean(value, &values)
