@@ -42,7 +42,7 @@ const START: &str = r#"
 test "$(echo "$3" | tr a-z A-Z)" = PL4NTED-SETTING || exit 1
 echo "started with $*"
 test "$BUGS" = none || echo "PANIC: $3 may not log in"
-cat "$1/prod.env"
+cat "$1/prod.env" "$1/our key"
 . "$1/.hidden"
 echo "using $HIDDEN"
 cp "$1/own.conf" .
@@ -78,11 +78,13 @@ fn project() -> Place {
         ("prod.env", "DB_PASSWORD=pl4nted-ignored\n"),
         (".hidden", "HIDDEN=pl4nted-hidden\n"),
         ("own.conf", "pl4nted-own\n"),
+        ("our key", "pl4nted-spaced\n"),
         ("closed/conf", "pl4nted-closed\n"),
     ] {
         place.write(name, text);
     }
-    let prepare = "git init -q && chmod -R a+rX . && chmod go= own.conf closed && ln -s prod.env link.conf";
+    let prepare =
+        "git init -q && chmod -R a+rX . && chmod go= own.conf our?key closed && ln -s prod.env link.conf";
     finish(&mut shell(prepare, &place)).exits(0);
     place
 }

@@ -56,12 +56,20 @@ pub(super) fn needed(store: &Description, system: &SystemUse) -> Bundle {
 
 /// The words of a store file and of its chosen settings. Any of them may name a file.
 pub(super) fn words_of_store(store: &Description, system: &SystemUse) -> Vec<String> {
+    let is_separator = |sign: char| sign.is_whitespace() || "\"'=:,;()".contains(sign);
+    texts_of_store(store, system)
+        .iter()
+        .flat_map(|text| text.split(is_separator))
+        .map(str::to_owned)
+        .collect()
+}
+
+/// The texts of a store file and the values of its settings. Each word of a command is one of them.
+pub(super) fn texts_of_store(store: &Description, system: &SystemUse) -> Vec<String> {
     let mut texts: Vec<String> = system.options().rules.into_iter().map(|(_, value)| value).collect();
     texts.extend(system.programs.values().flat_map(|version| version.settings.values().cloned()));
     collect_texts(serde_json::json!(store), &mut texts);
-    let is_separator = |sign: char| sign.is_whitespace() || "\"'=:,;()".contains(sign);
-    let texts = Vec::from_iter(texts.iter().map(|text| environment::expand(text)));
-    texts.iter().flat_map(|text| text.split(is_separator)).map(str::to_owned).collect()
+    texts.iter().map(|text| environment::expand(text).into_owned()).collect()
 }
 
 fn collect_texts(value: Value, texts: &mut Vec<String>) {

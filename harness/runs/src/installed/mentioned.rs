@@ -20,7 +20,15 @@ pub(super) fn texts<'k>(
     system: &SystemUse,
     known: impl Iterator<Item = &'k PathBuf>,
 ) -> BTreeMap<PathBuf, String> {
-    let words = bundle::words_of_store(store, system);
+    let mut words = bundle::words_of_store(store, system);
+    for text in bundle::texts_of_store(store, system) {
+        words.extend(
+            quoted(&text)
+                .chain([&*text])
+                .chain(text.split_once('=').map(|(_, value)| value))
+                .map(str::to_owned),
+        );
+    }
     let named = words.iter().map(|word| word.strip_prefix("{folder}/").unwrap_or(word).into());
     let mut open = std::collections::VecDeque::from_iter(known.cloned().chain(named));
     let mut texts = BTreeMap::new();
@@ -34,7 +42,7 @@ pub(super) fn texts<'k>(
             continue;
         };
         let beside = path.parent().unwrap_or(Path::new(""));
-        for word in std::collections::BTreeSet::from_iter(bundle::words(&text)) {
+        for word in std::collections::BTreeSet::from_iter(bundle::words(&text).chain(quoted(&text))) {
             // A script may put a variable for its folder before the name.
             let name = word.split_once('/').map_or(word, |(_, rest)| rest);
             open.extend([word.into(), beside.join(word), name.into(), beside.join(name)]);
@@ -42,6 +50,12 @@ pub(super) fn texts<'k>(
         texts.insert(path, text);
     }
     texts
+}
+
+/// The parts of a text that stand between quotes. A name may have spaces there.
+fn quoted(text: &str) -> impl Iterator<Item = &str> {
+    text.lines()
+        .flat_map(|line| ['"', '\''].into_iter().flat_map(|quote| line.split(quote).skip(1).step_by(2)))
 }
 
 /// `None` for anything but a small text, and for a log, whose lines the nodes would print again.
