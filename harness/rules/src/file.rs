@@ -39,7 +39,7 @@ impl RuleFile {
         suite::has_any_key(bytes, &["rules"]) && !suite::has_system(bytes)
     }
 
-    /// Reads a file of the user's. Its rules must not have the name of a built-in one, or of one in the `others`.
+    /// Reads a file of the user's. Its rules must not have the name of one in the `others`.
     pub fn read(file: &str, bytes: &[u8], others: &[Arc<Self>]) -> Result<Arc<Self>, Problems> {
         let mut out = Diagnostics::default();
         let source = encoding::text(bytes, &mut out);
@@ -69,6 +69,11 @@ impl RuleFile {
         self.entries("rules").iter().find(|rule| rule.key == name)
     }
 
+    /// A section of this file, or else that of `raft.yaml`.
+    pub(crate) fn section(&self, name: &str) -> &MapEntry {
+        self.root.entry(name).unwrap_or_else(|| built_in(name))
+    }
+
     pub(crate) fn entries(&self, section: &str) -> &[MapEntry] {
         self.root.entry(section).map_or(&[], |entry| entry.value.entries())
     }
@@ -91,8 +96,10 @@ fn check_sections(root: &YamlNode, others: &[Arc<RuleFile>], out: &mut Diagnosti
     let Some(mut fields) = Fields::new(root, "a file of rules", out) else { return };
     fields.require("version", "version: 1", out);
     fields.require("name", "name: my-rules", out);
-    if let Some(procedures) = fields.take("procedures") {
-        Fields::new(&procedures.value, "`procedures`", out);
+    for section in
+        ["procedures", "common", "lacks", crate::HABITS].into_iter().filter_map(|key| fields.take(key))
+    {
+        Fields::new(&section.value, format!("`{}`", section.key), out);
     }
     if let Some(rules) = fields.take("rules")
         && Fields::new(&rules.value, "`rules`", out).is_some()
@@ -106,7 +113,7 @@ fn check_sections(root: &YamlNode, others: &[Arc<RuleFile>], out: &mut Diagnosti
 }
 
 fn check_rule(rule: &MapEntry, others: &[Arc<RuleFile>], out: &mut Diagnostics) {
-    if let Some(other) = others.iter().chain([&*BUILT_IN]).find(|other| other.rule(&rule.key).is_some()) {
+    if let Some(other) = others.iter().find(|other| other.rule(&rule.key).is_some()) {
         let message = format!("`{}` also has a rule `{}`", other.file, rule.key);
         out.push(Diagnostic::new(rule.key_place.clone(), message).help("give this one another name"));
     }

@@ -38,7 +38,7 @@ pub(crate) fn suite(file: &RuleFile, scenario: &MapEntry, store: &str, habits: &
         Vec::from_iter(["version", "name"].into_iter().filter_map(|key| file.root.entry(key).cloned()));
     root.extend(tree::parse(&head, &mut Diagnostics::default()).iter().flat_map(added));
 
-    let own = over(added(&file::built_in("common").value), scenario.value.entries());
+    let own = over(added(&file.section("common").value), scenario.value.entries());
     let (of_rule, sections): (Vec<_>, Vec<_>) =
         own.into_iter().partition(|entry| RULE_KEYS.contains(&entry.key.as_str()));
     root.extend((!of_rule.is_empty()).then(|| section("rule", of_rule)));

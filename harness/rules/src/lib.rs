@@ -91,7 +91,9 @@ impl Checklist {
 
     /// The scenario whose run [`Habits::learn`] reads.
     pub fn measurement(&self, habits: &Habits) -> Result<Scenario, Unfit> {
-        self.fit(&RuleFile::built_in(), file::built_in(HABITS), habits)
+        let own = self.files.iter().find(|file| file.root.entry(HABITS).is_some());
+        let file = own.cloned().unwrap_or_else(RuleFile::built_in);
+        self.fit(&file, file.section(HABITS), habits)
     }
 
     /// A scenario that only a host with disks that can fail is able to run.
@@ -111,7 +113,11 @@ impl Checklist {
             ));
         }
         match file::words(&scenario.value, "needs").find(|habit| !habits.has(habit)) {
-            Some(habit) => Err(Unfit::Lacks(file::words(&file::built_in("lacks").value, habit).collect())),
+            Some(habit) => {
+                let reasons = [file.section("lacks"), file::built_in("lacks")];
+                let why = reasons.into_iter().find_map(|lacks| file::words(&lacks.value, habit).next());
+                Err(Unfit::Lacks(why.unwrap_or(habit).to_owned()))
+            }
             None => self.fit(file, scenario, habits),
         }
     }

@@ -116,7 +116,10 @@ rules:
 ";
 
 fn own(text: &str) -> Result<Checklist, Problems> {
-    Ok(Checklist { files: vec![RuleFile::read("own.yaml", text.as_bytes(), &[])?], ..checklist(STORE) })
+    Ok(Checklist {
+        files: vec![RuleFile::read("own.yaml", text.as_bytes(), &[RuleFile::built_in()])?],
+        ..checklist(STORE)
+    })
 }
 
 #[test]
@@ -162,4 +165,21 @@ fn the_built_in_rules_name_only_habits_that_exist() {
     let mut out = yaml::diagnostics::Diagnostics::default();
     file::check_habits(&RuleFile::built_in().root, &mut out);
     assert!(out.is_empty(), "{}", out.into_problems(NAME, TEXT.to_owned(), &[]));
+}
+
+#[test]
+fn a_copy_of_the_built_in_rules_gives_the_same_scenarios() {
+    let original = checklist(STORE);
+    let copy = Checklist {
+        files: vec![RuleFile::read("copy.yaml", TEXT.as_bytes(), &[]).unwrap()],
+        ..original.clone()
+    };
+    let habits = original.assumed_habits().unwrap();
+    let suites = |checklist: &Checklist| {
+        let scenarios = checklist.names().map(|rule| checklist.scenario(rule, &habits));
+        Vec::from_iter(
+            scenarios.chain([checklist.measurement(&habits)]).map(|scenario| scenario.unwrap().suite),
+        )
+    };
+    assert!(suites(&copy) == suites(&original));
 }
