@@ -10,7 +10,6 @@ use std::{fs, io};
 use checker::history::visible;
 use judge::RECOVERS;
 use util::exit::Failure;
-use yaml::diagnostics::Diagnostics;
 
 use super::cause::{FindingCause, NEVER_FORMS, NODE_STAYS_DOWN, WRONG_VALUE};
 use super::finding::Finding;
@@ -19,7 +18,6 @@ use super::id::{self, ANY, covers};
 use super::old_ids::origins::Origin;
 
 pub const FILE: &str = "accepted.txt";
-const UTF16_MARK_BYTES: usize = 2;
 const LINE_ENDS: [char; 5] = ['\n', '\r', '\u{85}', '\u{2028}', '\u{2029}'];
 
 /// The lines of the file.
@@ -65,8 +63,11 @@ impl Accepted {
             }
         };
         let mut accepted = Self { file, ..Self::default() };
-        for (line, number) in decode(&bytes).replace("\r\n", "\n").split(LINE_ENDS).zip(1..) {
-            accepted.add_line(line.trim(), number)?;
+        // Ids are ASCII, so a reason in another encoding does no harm.
+        let (text, ..) = encoding_rs::UTF_8.decode(&bytes);
+        for (line, number) in text.replace("\r\n", "\n").split(LINE_ENDS).zip(1..) {
+            // `cat` leaves byte order marks between files.
+            accepted.add_line(line.trim_start_matches('\u{feff}').trim(), number)?;
         }
         Ok(accepted)
     }
@@ -78,10 +79,16 @@ impl Accepted {
     }
 
     fn add_line(&mut self, line: &str, number: usize) -> Result<(), Failure> {
-        if line.is_empty() || line.starts_with(['#', '＃']) {
+        if line.chars().all(|character| character == '\0') || line.starts_with(['#', '＃']) {
             return Ok(());
         }
         let place = format!("{}:{number}", self.file.display());
+        if line.contains('\0') {
+            self.warnings.push(format!(
+                "{place}: the line accepts nothing, because it is not UTF-8. Save the file as UTF-8"
+            ));
+            return Ok(());
+        }
         let item = ["- ", "• "].iter().find_map(|bullet| line.strip_prefix(bullet)).unwrap_or(line);
         let (id, reason) = item.split_once([':', '：']).unwrap_or_default();
         let id = id::as_typed(id);
@@ -134,17 +141,6 @@ impl Accepted {
     pub(super) fn ids(&self) -> Vec<String> {
         self.entries.iter().map(|entry| entry.id.clone()).collect()
     }
-}
-
-/// The text of the file. Ids are ASCII, so a reason in another encoding does no harm.
-fn decode(bytes: &[u8]) -> String {
-    let mut text = yaml::encoding::text(bytes, &mut Diagnostics::default());
-    if text.is_empty() && bytes.len() > UTF16_MARK_BYTES {
-        // The file is longer than a suite may be.
-        text = String::from_utf8_lossy(bytes).into_owned();
-    }
-    // `>>` in Windows PowerShell appends UTF-16 to a file in UTF-8, and `cat` leaves byte-order marks between files.
-    text.replace(['\0', '\u{feff}'], "")
 }
 
 fn why_unmatchable(id: &str) -> Option<&'static str> {

@@ -122,10 +122,8 @@ fn the_file_is_read_as_people_save_it() {
     let text = "# ours\r\nrecovers+clock: why\r\nwrong-value+kill: why\r\n";
     let utf16 = |text: &str| Vec::from_iter(text.encode_utf16().flat_map(u16::to_le_bytes));
     let mut files = vec![
-        utf16(text),
         utf16(&format!("\u{feff}{text}")),
         format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_be_bytes).collect(),
-        [b"# ours\r\n".to_vec(), utf16("wrong-value+kill: why\r\n")].concat(),
         text.replace("\r\n", "\r").into_bytes(),
         b"wrong-value+kill: caf\xe9".to_vec(),
     ];
@@ -145,6 +143,18 @@ fn the_file_is_read_as_people_save_it() {
         let findings = [finding("wrong-value", &["kill"], "set"), finding("wrong-value", &["pause"], "set")];
         assert_eq!((accepts(&file, &findings), file.warnings), (vec![true, false], vec![]), "{bytes:?}");
     }
+}
+
+#[test]
+fn a_line_that_powershell_has_appended_gets_a_warning() {
+    let appended = "wrong-value+kill: why\r\n".encode_utf16().flat_map(u16::to_le_bytes);
+    let file = accepted(Vec::from_iter(b"recovers+clock: why\r\n".iter().copied().chain(appended)));
+    assert_eq!(file.ids(), ["recovers+clock"]);
+    assert!(
+        matches!(&file.warnings[..], [warning] if warning.contains("accepted.txt:2: ")),
+        "{:?}",
+        file.warnings
+    );
 }
 
 #[test]

@@ -1,8 +1,7 @@
 //! From the bytes of a file to its text.
 //!
-//! UTF-8 is read, and UTF-16 where a byte-order mark or the first characters say so: Windows calls it "Unicode". Invariant:
-//! what is not text is refused with its place, and never guessed. Deliberately absent: code pages, in which the same byte is
-//! another letter in every country.
+//! A file is UTF-8, unless a byte order mark says that it is UTF-16.
+//! Invariant: damage is refused with its place, and no encoding is guessed.
 
 use std::path::Path;
 
@@ -13,8 +12,6 @@ use super::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 
 /// The longest suite file.
 const BYTES_MAX: usize = 1 << 20;
-/// A binary file is damaged text in very many places.
-const DAMAGED_PLACES_MAX: usize = 100;
 
 /// The text of a file; what stands in `out` afterwards is about a text that is damaged.
 pub fn text(bytes: &[u8], out: &mut Diagnostics) -> String {
@@ -61,52 +58,16 @@ pub fn read_unnamed(file: &Path) -> Result<String, ReadError> {
 }
 
 fn decode(bytes: &[u8], out: &mut Diagnostics) -> String {
-    if let Some((unit, bytes)) = utf16(bytes) {
-        return wide(unit, bytes, out);
+    let (text, encoding, is_damaged) = encoding_rs::UTF_8.decode(bytes);
+    // UTF-16 without its mark is valid UTF-8 with zero bytes.
+    let is_foreign =
+        |character| character == '\0' || (is_damaged && character == char::REPLACEMENT_CHARACTER);
+    if let Some((start, found)) = text.match_indices(is_foreign).next() {
+        let message = format!("the file is not {}", encoding.name());
+        let mistake = Diagnostic::new(SourceSpan::file(start..start + found.len()), message);
+        out.push(mistake.label("this is no character of a text").help("save the file as UTF-8"));
     }
-    let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
-    let text = String::from_utf8_lossy(bytes).into_owned();
-    if let Err(error) = std::str::from_utf8(bytes) {
-        // Up to here the text and the bytes are the same.
-        damaged(error.valid_up_to(), "the file is not UTF-8", "this byte begins no character", out);
-    }
-    text
-}
-
-/// Reads two bytes as a unit of UTF-16.
-type Unit = fn([u8; 2]) -> u16;
-
-/// The byte order, and the bytes after the byte order mark.
-fn utf16(bytes: &[u8]) -> Option<(Unit, &[u8])> {
-    match bytes {
-        [0xff, 0xfe, rest @ ..] => Some((u16::from_le_bytes, rest)),
-        [0xfe, 0xff, rest @ ..] => Some((u16::from_be_bytes, rest)),
-        // No suite has a zero byte, and every one begins with a letter or a sign of ASCII.
-        [1..=255, 0, 1..=255, 0, ..] => Some((u16::from_le_bytes, bytes)),
-        [0, 1..=255, 0, 1..=255, ..] => Some((u16::from_be_bytes, bytes)),
-        _ => None,
-    }
-}
-
-fn wide(unit: Unit, bytes: &[u8], out: &mut Diagnostics) -> String {
-    let (pairs, rest) = bytes.as_chunks::<2>();
-    let mut text = String::with_capacity(bytes.len());
-    for found in char::decode_utf16(pairs.iter().map(|pair| unit(*pair))) {
-        if found.is_err() && out.len() < DAMAGED_PLACES_MAX {
-            damaged(text.len(), "the file is not UTF-16", "half a character stands here", out);
-        }
-        text.push(found.unwrap_or(char::REPLACEMENT_CHARACTER));
-    }
-    if !rest.is_empty() {
-        damaged(text.len(), "the file is not UTF-16", "it ends within a character", out);
-        text.push(char::REPLACEMENT_CHARACTER);
-    }
-    text
-}
-
-fn damaged(start: usize, message: &str, label: &str, out: &mut Diagnostics) {
-    let place = SourceSpan::file(start..start + char::REPLACEMENT_CHARACTER.len_utf8());
-    out.push(Diagnostic::new(place, message).label(label).help("save the file as UTF-8"));
+    text.into_owned()
 }
 
 #[cfg(test)]
@@ -119,13 +80,13 @@ mod tests {
     }
 
     #[test]
-    fn utf_16_is_read_in_both_orders_with_a_mark_and_without() {
+    fn utf_16_is_read_in_both_orders_but_only_with_its_mark() {
         let text = "name: 日志 𝄞\n";
         let little: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
         let big: Vec<u8> = text.encode_utf16().flat_map(u16::to_be_bytes).collect();
-        for bytes in [[&[0xff, 0xfe], &little[..]].concat(), [&[0xfe, 0xff], &big[..]].concat(), little, big]
-        {
-            assert_eq!(read(&bytes), (text.to_owned(), 0));
+        for (mark, bytes) in [([0xff, 0xfe], little), ([0xfe, 0xff], big)] {
+            assert_eq!(read(&[&mark, &bytes[..]].concat()), (text.to_owned(), 0));
+            assert_eq!(read(&bytes).1, 1);
         }
     }
 

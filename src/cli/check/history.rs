@@ -23,7 +23,7 @@ use super::maelstrom::MaelstromTest;
 use super::names::ProcessNames;
 use super::options::{Options, YesNo};
 use super::show::{self, RenderedHistory};
-use super::{encoding, queues, transactions};
+use super::{queues, transactions};
 use crate::cli::OutputFormat;
 use crate::cli::failure;
 use crate::cli::model::ModelOption;
@@ -155,15 +155,15 @@ fn check(
     let test = MaelstromTest::new(file, options.workload);
     let is_own = formats::detect(&input.head) == Some(Format::Raftcheck);
     let options = &if is_own { options.clone() } else { completed(options, &test, &input)? };
-    let advice = encoding::advice(&input.head).unwrap_or_default();
+    let advice = input.advice();
     let with_advice = |failure: Failure| Failure::new(failure.exit, failure.message + advice);
     if !is_own && let Some(objects) = options.objects(|| checker::transactions::objects_in(&input.head)) {
         return transactions::check(name, &mut input.into_text(), objects, &cost, input_count, options)
             .map_err(with_advice);
     }
-    let format = options
-        .format(formats::detect(&input.head))
-        .ok_or_else(|| Failure::usage(format!("{name}:1:1: {}", input::why_no_history(&input.head))))?;
+    let format = options.format(formats::detect(&input.head)).ok_or_else(|| {
+        Failure::usage(format!("{name}:1:1: {}{advice}", input::why_no_history(&input.head)))
+    })?;
     let reading = options.reading(format, &input.head);
     let mut recorded = match formats::read_from(format, &mut input.into_text(), &reading, &cost.budget) {
         Ok(recorded) => recorded,

@@ -6,10 +6,9 @@ use std::fs::File;
 use std::io::{self, Cursor, Read};
 use std::path::{Path, PathBuf};
 
+use encoding_rs_io::DecodeReaderBytesBuilder;
 use flate2::read::MultiGzDecoder;
 use util::exit::Failure;
-
-use super::encoding;
 
 /// The most bytes that are read to detect the format of a history. Detection needs no more.
 const HEAD: u64 = 1 << 20;
@@ -30,18 +29,28 @@ impl HistoryInput {
         let is_stdin = file.as_os_str() == "-";
         let open = || -> io::Result<(Vec<u8>, Box<dyn Read + Send>)> {
             let bytes = unpacked(if is_stdin { Box::new(io::stdin()) } else { Box::new(File::open(file)?) })?;
-            let mut rest = encoding::text(bytes)?;
+            let mut rest = DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(bytes);
             let mut head = Vec::new();
             rest.by_ref().take(HEAD).read_to_end(&mut head)?;
-            if encoding::ends_with_returns(&head) {
-                head.iter_mut().filter(|byte| **byte == b'\r').for_each(|byte| *byte = b'\n');
-                rest = Box::new(encoding::Newlines(rest));
-            }
-            Ok((head, rest))
+            Ok((head, Box::new(rest)))
         };
         match open() {
             Ok((head, rest)) => Ok(HistoryInput { name, head, rest }),
             Err(error) => Err(Failure::usage(format!("{name}: {error}"))),
+        }
+    }
+
+    /// What to add to an error, if the history was saved in a way that no reader takes.
+    pub(super) fn advice(&self) -> &'static str {
+        // The last character may be cut off.
+        let is_utf8 =
+            std::str::from_utf8(&self.head).map_or_else(|error| error.error_len().is_none(), |_| true);
+        if !is_utf8 || self.head.contains(&0) {
+            "; the file is not in UTF-8. Convert it, as in: iconv -f WINDOWS-1252 -t UTF-8 FILE | raftcheck check -"
+        } else if self.head.contains(&b'\r') && !self.head.contains(&b'\n') {
+            "; its lines end with a carriage return alone. Convert them: tr '\\r' '\\n' <FILE | raftcheck check -"
+        } else {
+            ""
         }
     }
 

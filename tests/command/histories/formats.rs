@@ -177,13 +177,13 @@ fn every_encoding_that_windows_saves_is_read() {
         ("utf8", ["\u{feff}".as_bytes(), text.as_bytes()].concat()),
         ("utf16le", units().flat_map(u16::to_le_bytes).collect()),
         ("utf16be", units().flat_map(u16::to_be_bytes).collect()),
-        ("unmarked", text.encode_utf16().flat_map(u16::to_le_bytes).collect()),
     ] {
         let file = place.path().join(name);
         std::fs::write(&file, bytes).expect("written");
         check(&file, &[]).exits(VIOLATED).prints("lines 3 .. 4  process 0  read x -> \"è\"");
     }
-    judge("returns", &text.replace("\r\n", "\r"), &[]).exits(VIOLATED).prints("lines 3 .. 4  process 0");
+    let unmarked = place.write("unmarked", Vec::from_iter(text.encode_utf16().flat_map(u16::to_le_bytes)));
+    check(&unmarked, &[]).exits(USAGE).complains("the file is not in UTF-8");
     let file = place.path().join("cp1252");
     std::fs::write(&file, text.chars().map(|letter| letter as u8).collect::<Vec<u8>>()).expect("written");
     check(&file, &[])
