@@ -88,7 +88,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 /// Prints the JSON schema of suite files, or of store files.
 pub(super) fn schema(of_store: bool) -> Exit {
     let schema = if of_store { suite::store_schema() } else { suite::schema(&suite::vocabulary()) };
-    print(&(serde_json::to_string_pretty(&schema).unwrap_or_default() + "\n"));
+    print(&(suite::with_definitions(schema).to_string() + "\n"));
     Exit::AsExpected
 }
 

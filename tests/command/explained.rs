@@ -12,6 +12,7 @@ use serde_json::Value;
 use util::exit::Exit;
 
 use crate::support::manual::{files_below, root};
+use crate::support::{finish, raftcheck};
 
 fn reference(file: &str) -> String {
     fs::read_to_string(root().join("docs/reference").join(file)).unwrap()
@@ -176,5 +177,31 @@ fn each_exit_code_is_explained() {
     for code in Exit::ALL.map(Exit::code) {
         let row = page.lines().find_map(|line| line.strip_prefix(&format!("| {code} | ")));
         assert!(row.is_some_and(has_words), "{code}");
+    }
+}
+
+/// Puts the definitions in the place of the references to them.
+fn resolved(schema: &Value, definitions: &Value) -> Value {
+    match schema {
+        Value::Object(members) => match members.get("$ref").and_then(Value::as_str) {
+            Some(name) => resolved(&definitions[name.trim_start_matches("#/$defs/")], definitions),
+            None => {
+                members.iter().map(|(key, member)| (key.clone(), resolved(member, definitions))).collect()
+            }
+        },
+        Value::Array(items) => items.iter().map(|item| resolved(item, definitions)).collect(),
+        other => other.clone(),
+    }
+}
+
+#[test]
+fn the_printed_schemas_are_small_and_lose_nothing() {
+    let suites = suite::schema(&suite::vocabulary());
+    for (command, whole) in [(&["schema"][..], suites), (&["schema", "--store"], suite::store_schema())] {
+        let text = finish(&mut raftcheck(command)).exits(0).stdout;
+        assert!(text.len() < 500_000, "{command:?} prints {} bytes", text.len());
+        let mut printed: Value = serde_json::from_str(&text).unwrap();
+        let definitions = printed.as_object_mut().unwrap().remove("$defs").unwrap();
+        assert!(resolved(&printed, &definitions) == whole, "{command:?}");
     }
 }

@@ -61,6 +61,7 @@ pub use units::duration_text;
 pub use util::language::{Bilingual, Language};
 pub use util::localized;
 pub use writes::WritesStep;
+pub use yaml::schema::with_definitions;
 use yaml::{characters, diagnostics, encoding, fields, scalars, tree};
 
 /// Whether a file ends in `.yaml` or `.yml`, in any case.

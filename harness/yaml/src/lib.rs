@@ -12,6 +12,7 @@ pub mod encoding;
 pub mod fields;
 mod placeholders;
 pub mod scalars;
+pub mod schema;
 pub mod template;
 pub mod tree;
 pub mod words;
