@@ -12,7 +12,11 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [lints, tests, live]
     # The script installs Debian's packages. The tests need namespaces, ptrace and /dev/fuse, which only a privileged container has.
     container:
       image: rust:1.100-bookworm
@@ -23,4 +27,4 @@ jobs:
       - run: rustup component add clippy rustfmt
       - name: Let ordinary users create namespaces
         run: echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
-      - run: .ci/run
+      - run: .ci/run ${{ matrix.part }}

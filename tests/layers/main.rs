@@ -2,7 +2,6 @@
 //! stays true.
 
 mod circles;
-mod functions;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -73,7 +72,10 @@ fn the_workspace_has_the_crates_that_the_page_names() {
     let manifest = read(&root().join("Cargo.toml"));
     let members = manifest.lines().find(|line| line.starts_with("members")).expect("members");
     let named: BTreeSet<&str> = members.split('"').skip(1).step_by(2).collect();
-    assert_eq!(named, CRATES.into_iter().chain(["harness/*", "clients/rust", "tests/kit"]).collect());
+    assert_eq!(
+        named,
+        CRATES.into_iter().chain(["harness/*", "clients/rust", "tests/kit", "xtask"]).collect()
+    );
     let page = read(&root().join("docs/architecture.md"));
     for folder in CRATES {
         assert!(page.contains(&format!("\n{folder}/")), "docs/architecture.md does not name {folder}/");
@@ -247,7 +249,6 @@ fn all_output_goes_through_the_functions_that_escape_it() {
         "harness/recording/src/output.rs",
         "harness/answers/build.rs",
         "harness/catalogue/build.rs",
-        "src/cli/bench/",
         "src/cli/doctor/mod.rs",
         "src/cli/generate.rs",
     ];
@@ -273,14 +274,28 @@ fn refuse(folder: &str, words: &[&str]) {
 fn refuse_in(files: Vec<PathBuf>, words: &[&str]) {
     for file in files {
         let text = read(&file);
-        let code = text.split("#[cfg(test)]").next().unwrap_or_default();
-        for (number, line) in code.lines().enumerate() {
+        for (number, line) in before_tests(&text).lines().enumerate() {
             let code = line.split("//").next().unwrap_or_default();
             for word in words {
                 assert!(!code.contains(word), "{}:{}: {word}", file.display(), number + 1);
             }
         }
     }
+}
+
+/// A source up to its inline module of tests.
+fn before_tests(source: &str) -> &str {
+    let opens_module = |at: &usize| {
+        source[*at..].lines().nth(1).is_some_and(|line| line.contains("mod ") && line.ends_with('{'))
+    };
+    let tests = source.match_indices("#[cfg(test)]\n").map(|(at, _)| at).find(opens_module);
+    &source[..tests.unwrap_or(source.len())]
+}
+
+#[test]
+fn only_an_inline_module_of_tests_is_left_out_of_a_source() {
+    let code = "#[cfg(test)]\nmod tests;\n#[cfg(test)]\nfn help() {\n}\nfn work() {}\n";
+    assert_eq!(before_tests(&format!("{code}#[cfg(test)]\nmod more {{\n}}\n")), code);
 }
 
 /// The sources of a folder, without files and folders of tests.

@@ -57,6 +57,7 @@ fn a_wipe_proves_nothing_about_data() -> Vec<Case> {
 
 /// A checkpoint leaves a journal empty, and so does a kill in the middle of a rewrite.
 #[cases]
+#[expect(clippy::too_many_lines, reason = "a table of cases")]
 fn a_journal_in_the_shared_folder() -> Vec<Case> {
     #[derive(Clone, Copy, PartialEq)]
     enum TakenFor {

@@ -137,6 +137,7 @@ impl Reference {
         self.changed.extend(files.into_iter().flatten());
     }
 
+    #[expect(clippy::too_many_lines, reason = "one arm for each case")]
     fn play(&mut self, step: &Step) {
         self.note_change(step);
         match *step {

@@ -284,14 +284,15 @@ impl EvalContext<'_> {
                 let rewriters = self.scene.rewriters.get(word(args.get(1)?)?)?;
                 Some(ExprValue::Truth(rewriters.contains(&node(0)?)))
             }
-            Function::Elapsed => {
-                let label = self.scene.labels.get(word(args.first()?)?)?;
-                Some(ExprValue::Duration(self.now.saturating_sub(*label)))
-            }
+            Function::Elapsed => self.elapsed(word(args.first()?)?).map(ExprValue::Duration),
             Function::Event => self.events(args, filters).map(|count| ExprValue::Truth(count > 0)),
             Function::Events => self.events(args, filters).map(|count| ExprValue::Number(count as i128)),
             _ => self.of_operation(function, word(args.first()?)?),
         }
+    }
+
+    fn elapsed(&self, label: &str) -> Option<u64> {
+        Some(self.now.saturating_sub(*self.scene.labels.get(label)?))
     }
 
     fn held_back(&self, label: &str) -> Option<u64> {

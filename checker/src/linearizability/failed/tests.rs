@@ -28,6 +28,7 @@ fn judge(text: &str, reading: &Reading, specification: Specification) -> Counter
 }
 
 #[test]
+#[expect(clippy::too_many_lines, reason = "a table of cases")]
 fn the_effect_of_a_failed_call_is_traced_to_it() {
     use Specification::*;
     for (specification, calls, expected) in [

@@ -158,6 +158,7 @@ impl Script {
         Ok(if self.quiet && !is_asked { Vec::new() } else { out })
     }
 
+    #[expect(clippy::too_many_lines, reason = "one arm for each case")]
     fn command(&mut self, verb: &str, arguments: &[&str]) -> Outcome {
         match verb {
             "cluster" => self.cluster(arguments),
