@@ -1,6 +1,6 @@
 //! The `raftcheck` command. Everything is in the library; see `docs/architecture.md`.
 
-use raftcheck::allocator::Allocator;
+use util::allocator::Allocator;
 
 #[global_allocator]
 static ALLOCATOR: Allocator = Allocator;

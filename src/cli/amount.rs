@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 /// `250ms`, `60s`, `1h30m`.
-pub(super) fn duration(text: &str) -> Result<Duration, units::UnitError> {
+pub fn duration(text: &str) -> Result<Duration, units::UnitError> {
     units::duration(text).map(Duration::from_nanos)
 }
 

@@ -14,14 +14,14 @@ use nix::unistd::{Pid, getppid};
 use crate::interrupt::runner;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum StderrMode {
+pub enum StderrMode {
     Shown,
     Dropped,
 }
 
-/// Runs `raftcheck` with these arguments to its end. Call from a thread that lives as long as this process, and after
+/// Runs this program with these arguments to its end. Call from a thread that lives as long as this process, and after
 /// [`crate::interrupt::watch`].
-pub(super) fn run(arguments: &[impl AsRef<OsStr>], stderr: StderrMode) -> io::Result<Output> {
+pub fn run(arguments: &[impl AsRef<OsStr>], stderr: StderrMode) -> io::Result<Output> {
     let scratch = tempfile::Builder::new().prefix("raftcheck-").tempdir()?;
     let mut command = Command::new(runner().executable()?);
     command

@@ -25,12 +25,12 @@ pub(super) fn exit_of(result: Result<(), Failure>) -> Exit {
 }
 
 /// A failure whose reasons are on the screen already.
-pub(super) fn printed(exit: Exit) -> Failure {
+pub fn printed(exit: Exit) -> Failure {
     Failure::new(exit, "")
 }
 
 /// Ctrl-C kills children and cuts runs short. The errors that follow from that are not worth a message.
-pub(super) fn unless_interrupted(failure: Failure) -> Failure {
+pub fn unless_interrupted(failure: Failure) -> Failure {
     if interrupt::interrupted() { printed(Exit::Interrupted) } else { failure }
 }
 

@@ -1,18 +1,16 @@
-//! The command line: what can be typed, and which file does it.
+//! The command line: what can be typed, and which file does it. `xtask` builds its commands from the public modules.
 
-mod amount;
-mod ask;
-mod bench;
-mod book;
+pub mod amount;
+pub mod ask;
 mod builtin_suites;
-mod check;
+pub mod check;
 mod check_docs;
-mod child;
+pub mod child;
 mod default_store;
 mod demo;
 mod doctor;
 mod explain;
-mod failure;
+pub mod failure;
 mod finding;
 mod functions;
 mod generate;
@@ -26,9 +24,8 @@ mod overview;
 mod profile;
 mod reference;
 mod run;
-mod selftest;
 mod setting_text;
-mod stores;
+pub mod stores;
 mod summary;
 mod try_store;
 mod up;
@@ -96,12 +93,6 @@ enum Command {
     List(list::Args),
     /// Test this host, and tell you how to fix each problem
     Doctor(doctor::Args),
-    /// Run all questions of `ask` as a test of raftcheck itself
-    Selftest(selftest::Args),
-    /// Write the answer book from the catalogue and its results
-    Book(book::Args),
-    /// Measure raftcheck itself on this host
-    Bench(bench::Args),
     /// Print the JSON schema of suites or store files
     Schema {
         /// Print the schema of store files instead
@@ -157,7 +148,7 @@ impl Command {
     fn activity(&self) -> Option<&'static str> {
         Some(match self {
             Command::Try(_) => "trying the store",
-            Command::Run(_) | Command::Demo(_) | Command::Replay(_) | Command::Selftest(_) => "running",
+            Command::Run(_) | Command::Demo(_) | Command::Replay(_) => "running",
             Command::Hunt(_) => "hunting",
             Command::Shrink(_) => "shrinking",
             Command::Check(_) => "judging",
@@ -183,7 +174,7 @@ pub struct Output {
 
 /// How a command prints that has rows, and no runs.
 #[derive(Clone, Debug, clap::Args)]
-struct Rows {
+pub struct Rows {
     /// How to print results
     #[arg(long, value_enum, default_value = "human")]
     format: RowFormat,
@@ -201,7 +192,7 @@ enum RowFormat {
 }
 
 impl Rows {
-    fn is_json(&self) -> bool {
+    pub fn is_json(&self) -> bool {
         self.json || self.format == RowFormat::Json
     }
 }
@@ -211,11 +202,20 @@ pub fn command() -> clap::Command {
     help::arrange(Cli::command(), help::Length::Full)
 }
 
+/// Whether `raftcheck` has a command of this name, also a hidden one.
+pub fn has_command(name: &std::ffi::OsStr) -> bool {
+    name.to_str().is_some_and(Command::has_subcommand)
+}
+
 /// Parses the arguments and carries the command out.
 pub fn main() -> Exit {
+    main_of(help::arrange(Cli::command(), help::Length::asked_by(std::env::args_os())), carry_out)
+}
+
+/// Parses the arguments as `command` defines them, carries them out, and prints any failure.
+pub fn main_of<T: FromArgMatches>(command: clap::Command, carry_out: fn(T) -> Result<Exit, Failure>) -> Exit {
     runs::interrupt::stop_ignoring_ctrl_c();
-    let command = help::arrange(Cli::command(), help::Length::asked_by(std::env::args_os()));
-    let exit = match command.try_get_matches().and_then(|matches| Cli::from_arg_matches(&matches)) {
+    let exit = match command.try_get_matches().and_then(|matches| T::from_arg_matches(&matches)) {
         Ok(cli) => util::panics::contain(|| carry_out(cli)).flatten().unwrap_or_else(failure::print),
         // The user asked for help or for the version.
         Err(error) if !error.use_stderr() => {
@@ -264,9 +264,6 @@ fn carry_out(cli: Cli) -> Result<Exit, Failure> {
         Command::Demo(args) => demo::main(&args),
         Command::List(args) => list::main(&args),
         Command::Doctor(args) => doctor::main(&args),
-        Command::Selftest(args) => selftest::main(&args),
-        Command::Book(args) => book::main(&args),
-        Command::Bench(args) => bench::main(&args).map_err(failure::unless_interrupted),
         Command::Schema { store } => Ok(list::schema(store)),
         Command::Completions { shell } => {
             let mut script = Vec::new();
@@ -299,7 +296,7 @@ fn carry_out(cli: Cli) -> Result<Exit, Failure> {
 }
 
 /// Sends warnings to standard error. RAFTCHECK_LOG chooses other levels: `debug`, or `warn,cluster=trace`.
-fn log() {
+pub fn log() {
     let asked = std::env::var("RAFTCHECK_LOG").ok().and_then(|text| text.parse().ok());
     let filter = asked.unwrap_or_else(|| Targets::new().with_default(tracing::Level::WARN));
     tracing_subscriber::registry()
@@ -322,7 +319,7 @@ fn outcome_of(result: Result<(), impl std::fmt::Display>) -> Result<Exit, Failur
 }
 
 /// How many things go on at the same time: 1 to 64.
-fn jobs(text: &str) -> Result<usize, String> {
+pub fn jobs(text: &str) -> Result<usize, String> {
     text.parse()
         .ok()
         .filter(|jobs| (1..=64).contains(jobs))
@@ -365,7 +362,7 @@ fn can_write(option: &str, path: &Path) -> Result<(), Failure> {
 }
 
 /// Fails if no run directory of these suites could be made.
-fn can_write_runs(out: &Path, suites: impl IntoIterator<Item = String>) -> Result<(), Failure> {
+pub fn can_write_runs(out: &Path, suites: impl IntoIterator<Item = String>) -> Result<(), Failure> {
     let suites: std::collections::BTreeSet<String> = suites.into_iter().collect();
     suites.iter().try_for_each(|suite| files::can_hold_directories(&out.join(suite))).map_err(|error| {
         Failure::harness(format!(

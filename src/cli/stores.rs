@@ -11,7 +11,7 @@ use util::shell;
 use super::{builtin_suites, failure};
 
 /// The vocabulary with the store of a file, under the name by which a suite calls it. The name of a built-in store needs no file.
-pub(super) fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Result<Vocabulary, Failure> {
+pub fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Result<Vocabulary, Failure> {
     if vocabulary
         .systems
         .iter()

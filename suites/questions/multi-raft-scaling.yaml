@@ -16,10 +16,10 @@ question:
       Hash sharding spreads keys evenly, but a scan must then ask every group. Range sharding keeps
       neighbouring keys together, so keys with a common prefix load one leader.
       All nodes here share one machine, so links with little bandwidth stand for the limit of a
-      node. `raftcheck bench groups` counts syncs and heartbeats.
+      node. In the repository, `cargo xtask bench groups` counts syncs and heartbeats.
     zh: |
       哈希让 key 分布均匀，但范围扫描要问每个组。按范围分片让相邻的 key 在一起，于是相同前缀的 key 都压在一个 leader 上。
-      这里所有节点共用一台机器，所以用窄带宽代表单个节点的上限。fsync 和心跳的次数见 `raftcheck bench groups`。
+      这里所有节点共用一台机器，所以用窄带宽代表单个节点的上限。fsync 和心跳的次数可在仓库中用 `cargo xtask bench groups` 统计。
   sources: ["thesis 3.10"]
 system: { use: multi-raft, nodes: 3, data: memory }
 procedures:

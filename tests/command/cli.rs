@@ -38,7 +38,7 @@ fn only_the_development_commands_are_left_out_of_the_help_and_they_keep_their_ow
     let public =
         command.get_subcommands().filter(|subcommand| !subcommand.is_hide_set()).map(clap::Command::get_name);
     let left_out: Vec<&str> = public.filter(|name| !help.contains(&format!("\n  {name} "))).collect();
-    let development = ["generate", "selftest", "book", "bench", "node", "design-node"];
+    let development = ["generate", "node", "design-node"];
     assert_eq!(left_out, development, "give each command for users a group in src/cli/help/mod.rs");
     for name in development {
         typed(&[name, "--help"]).exits(0).prints(&format!("raftcheck {name}"));

@@ -43,7 +43,7 @@ fn every_command_is_in_at_most_one_group_and_has_a_man_page_and_a_completion() {
 fn the_short_help_has_only_the_commands_of_users() {
     let help = typed("-h").exits(0).stdout;
     assert!(help.contains("\n  hunt ") && help.contains("\n\nOptions:\n"), "{help}");
-    assert!(!help.contains("developers") && !help.contains("\n  bench "), "{help}");
+    assert!(!help.contains("developers") && !help.contains("\n  generate "), "{help}");
     assert_fits(&help);
 }
 

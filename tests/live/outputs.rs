@@ -63,7 +63,7 @@ fn a_question_that_was_cut_short_leaves_its_earlier_result_alone() {
     assert_eq!(std::fs::read_to_string(&results).expect("results"), earlier);
 }
 
-/// The processes below a command that measures or tries something, once it has entered its sandbox.
+/// The processes below a command, once it has entered its sandbox.
 fn children(pid: u32) -> BTreeSet<Process> {
     let sandboxed = || {
         let found = processes::descendants(pid as i32);
@@ -73,12 +73,10 @@ fn children(pid: u32) -> BTreeSet<Process> {
 }
 
 #[test]
-fn the_doctor_and_the_measurements_end_with_all_that_they_have_started() {
-    for (command, signal) in
-        [("doctor", Signal::SIGTERM), ("doctor", Signal::SIGKILL), ("bench", Signal::SIGINT)]
-    {
+fn the_doctor_ends_with_all_that_it_has_started() {
+    for signal in [Signal::SIGTERM, Signal::SIGKILL, Signal::SIGINT] {
         let place = Place::new();
-        let mut started = raftcheck(&[command]);
+        let mut started = raftcheck(&["doctor"]);
         started.current_dir(place.path()).env("TMPDIR", place.path());
         let mut child = started.stdout(std::process::Stdio::null()).spawn().expect("start");
         let children = children(child.id());
@@ -88,10 +86,14 @@ fn the_doctor_and_the_measurements_end_with_all_that_they_have_started() {
             let all: BTreeSet<Process> = processes::all().into_iter().map(|(process, _)| process).collect();
             children.is_disjoint(&all).then_some(())
         };
-        assert!(until(DEADLINE, left).is_some(), "{command} left processes after {signal}");
+        assert!(until(DEADLINE, left).is_some(), "processes are left after {signal}");
         if signal != Signal::SIGKILL {
-            assert_eq!(status.code(), Some(130), "{command}");
-            assert_eq!(std::fs::read_dir(place.path()).expect("list").count(), 0, "{command} left files");
+            assert_eq!(status.code(), Some(130), "{signal}");
+            assert_eq!(
+                std::fs::read_dir(place.path()).expect("list").count(),
+                0,
+                "files are left after {signal}"
+            );
         }
     }
 }

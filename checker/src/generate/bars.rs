@@ -1,8 +1,7 @@
 //! The histories that the checker is measured by, from easy to hard, each with the time that it should take at most.
 //!
-//! Invariant: a case is made from a fixed seed, so that a figure means the same on every host. What they are measured with is
-//! elsewhere: `raftcheck bench checker`, and the benchmark `bars` of this crate. Lacks histories of transactions and those
-//! that are worth a file, which are measured from their files.
+//! Invariant: a case is made from a fixed seed, so that a figure means the same on every host. `cargo xtask bench checker` measures
+//! them, and reads histories of transactions and very large ones from files.
 
 use super::{Random, Settings, Values, Violation, generate};
 use crate::history::formats::Specification;

@@ -1,7 +1,7 @@
 //! The tuned values that shape an episode. They decide what is tried, and never a verdict. The scheduler of a hunt has the shares
 //! of the strategies.
 //!
-//! `raftcheck bench detection --strategy` compares whole sets of options on planted bugs.
+//! `cargo xtask planted-bugs --strategy` compares whole sets of options on planted bugs.
 
 use std::ops::{Range, RangeInclusive};
 

@@ -19,36 +19,36 @@ use catalogue::results::{CellResult, Sample};
 use catalogue::{CatalogueEntry, Runs};
 
 /// The outcome of the runs of an entry.
-pub(in crate::cli) struct EntryOutcome {
+pub struct EntryOutcome {
     /// The worst exit code of all.
-    pub(in crate::cli) exit: Exit,
-    pub(in crate::cli) cells: Vec<CellResult>,
+    pub exit: Exit,
+    pub cells: Vec<CellResult>,
     /// Why this outcome does not cover the whole entry. `None` if it does.
-    pub(in crate::cli) gap: Option<String>,
+    pub gap: Option<String>,
 }
 
 /// A cell that was run, for those who watch.
-pub(in crate::cli) struct FinishedCell<'a> {
-    pub(in crate::cli) result: &'a CellResult,
-    pub(in crate::cli) exit: Exit,
-    pub(in crate::cli) suite: &'a Suite,
+pub struct FinishedCell<'a> {
+    pub result: &'a CellResult,
+    pub exit: Exit,
+    pub suite: &'a Suite,
     /// The first run that did not come out as expected, or else the first run.
-    pub(in crate::cli) run: Option<&'a Judged>,
+    pub run: Option<&'a Judged>,
 }
 
-pub(in crate::cli) struct CellRunner<'a> {
+pub struct CellRunner<'a> {
     out: &'a Path,
     first_seed: u64,
     runs: u64,
 }
 
 impl<'a> CellRunner<'a> {
-    pub(in crate::cli) fn new(out: &'a Path, seed: Option<u64>, runs: u64) -> Self {
+    pub fn new(out: &'a Path, seed: Option<u64>, runs: u64) -> Self {
         Self { out, first_seed: seed.unwrap_or_else(random_seed), runs }
     }
 
     /// Runs the cells of an entry; all of them if none is named. Fails if a named one is not there.
-    pub(in crate::cli) fn entry(
+    pub fn entry(
         &self,
         entry: &CatalogueEntry,
         runs: &Runs,
@@ -111,12 +111,7 @@ impl<'a> CellRunner<'a> {
     }
 
     /// Runs a suite once, without a cell to compare with.
-    pub(in crate::cli) fn once(
-        &self,
-        entry: &CatalogueEntry,
-        runs: &Runs,
-        suite: &Suite,
-    ) -> (Sample, Option<Judged>) {
+    pub fn once(&self, entry: &CatalogueEntry, runs: &Runs, suite: &Suite) -> (Sample, Option<Judged>) {
         self.one(entry, runs, suite, self.first_seed, &[])
     }
 

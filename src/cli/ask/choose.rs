@@ -110,7 +110,7 @@ fn pick_among(args: &Args, candidates: &[&'static Heading], language: Language) 
 }
 
 /// The names of the questions of a group.
-pub(in crate::cli) fn of_group(group: &str) -> Result<Vec<&'static str>, Failure> {
+pub fn of_group(group: &str) -> Result<Vec<&'static str>, Failure> {
     let letters = GROUPS.map(|(letter, ..)| letter);
     let Some(letter) = letters.into_iter().find(|letter| group.to_uppercase().chars().eq([*letter])) else {
         let known = letters.map(String::from).join(", ");

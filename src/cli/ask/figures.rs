@@ -6,7 +6,7 @@ use judge::{Figure, Judged};
 
 /// A suite has at most one claim of each of these kinds.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(in crate::cli) struct Figures {
+pub struct Figures {
     /// For `live`: the longest wait for an answer, or the time until a leader was elected.
     pub(super) wait_ns: Option<u64>,
     /// For `stalls`: the longest time without an answer.

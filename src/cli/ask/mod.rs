@@ -4,19 +4,19 @@
 //! stands beside it and never in its place. A cell that is inconclusive is a miss. A question that is not clear starts no run.
 
 mod browse;
-pub(super) mod cells;
-pub(super) mod choose;
-pub(super) mod figures;
+pub mod cells;
+pub mod choose;
+pub mod figures;
 mod json;
 mod measured;
 #[cfg(test)]
 mod openings_tests;
 mod pick;
-pub(super) mod sentence;
+pub mod sentence;
 mod show;
-pub(super) mod sources;
+pub mod sources;
 mod store_file;
-pub(super) mod symptom;
+pub mod symptom;
 mod verdict;
 
 use std::path::PathBuf;
@@ -279,7 +279,7 @@ pub(super) fn language() -> Language {
 }
 
 /// Whether the stores of a question are on this host. If not, a note says that the question is left out.
-pub(super) fn is_installed(entry: &CatalogueEntry) -> bool {
+pub fn is_installed(entry: &CatalogueEntry) -> bool {
     let suites = entry.runs().into_iter().flat_map(|runs| &runs.suite.suites);
     let mut stores: Vec<_> = suites.filter(|suite| suite.system.facts().needs_installing).collect();
     stores.dedup_by_key(|suite| &suite.system.system);

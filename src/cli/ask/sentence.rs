@@ -50,14 +50,14 @@ const MEASURES: &[(&str, &str, &str)] = &[
 
 /// The answer of a cell in one word.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum Mark {
+pub enum Mark {
     Safe,
     Stalls,
     Unsafe,
 }
 
 impl Mark {
-    pub(in crate::cli) fn of(expect: &Expect) -> Self {
+    pub fn of(expect: &Expect) -> Self {
         match expect {
             Expect::Violates(_) => Mark::Unsafe,
             _ if expect.claims().iter().any(|claim| matches!(claim, Claim::Stalls(_))) => Mark::Stalls,
@@ -65,7 +65,7 @@ impl Mark {
         }
     }
 
-    pub(in crate::cli) fn word(self, language: Language) -> String {
+    pub fn word(self, language: Language) -> String {
         match self {
             Mark::Safe => localized!(language, "安全", "safe"),
             Mark::Stalls => localized!(language, "停滞", "stalls"),
@@ -76,9 +76,9 @@ impl Mark {
 
 /// What the run of a cell has violated.
 #[derive(Default)]
-pub(in crate::cli) struct Violated<'a> {
-    pub(in crate::cli) checks: Vec<&'a str>,
-    pub(in crate::cli) is_loss_only_read: bool,
+pub struct Violated<'a> {
+    pub checks: Vec<&'a str>,
+    pub is_loss_only_read: bool,
 }
 
 impl Violated<'_> {
@@ -95,7 +95,7 @@ impl Violated<'_> {
 
 /// What a cell has shown, if it came out as expected. `situation` describes another cell by its name.
 /// A claim is stated with its measured figure if `figures` has one, and otherwise with its bound.
-pub(in crate::cli) fn outcome(
+pub fn outcome(
     suite: &Suite,
     violated: &Violated<'_>,
     figures: Figures,
@@ -122,7 +122,7 @@ pub(in crate::cli) fn outcome(
 }
 
 /// A text with a full stop, and with a capital letter unless it begins with a name such as `n1` or `commitIndex`.
-pub(in crate::cli) fn sentence(text: &str, language: Language) -> String {
+pub fn sentence(text: &str, language: Language) -> String {
     localized!(language, "{text}。", capitalized(text) + ".")
 }
 

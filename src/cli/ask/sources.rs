@@ -35,7 +35,7 @@ impl RaftText {
 }
 
 /// The sources on one line.
-pub(in crate::cli) fn line(sources: &[String], language: Language) -> String {
+pub fn line(sources: &[String], language: Language) -> String {
     let named: Vec<String> = sources.iter().map(|source| citation(source, language)).collect();
     format!(
         "{}{}",
@@ -58,7 +58,7 @@ fn citation(source: &str, language: Language) -> String {
 }
 
 /// The name and the URL of each text on Raft that these sources cite.
-pub(in crate::cli) fn links(sources: &[String], language: Language) -> Vec<(&'static str, &'static str)> {
+pub fn links(sources: &[String], language: Language) -> Vec<(&'static str, &'static str)> {
     let cited = RAFT_TEXTS.iter().filter(|text| sources.iter().any(|source| text.sections(source).is_some()));
     cited.map(|text| (localized!(language, text.zh, text.en), text.url)).collect()
 }

@@ -12,7 +12,7 @@ use super::show::prose;
 use catalogue::symptom::{Cause, CauseTest};
 
 /// Stands for the user's store file if no store was named.
-pub(in crate::cli) const PLACEHOLDER: &str = "my-kv.yaml";
+pub const PLACEHOLDER: &str = "my-kv.yaml";
 
 pub(super) fn answer(text: &Bilingual, causes: &[Cause], args: &Args, language: Language) -> String {
     let title = localized!(

@@ -5,7 +5,6 @@
 
 mod deadline;
 mod display;
-mod encoding;
 mod exercises;
 mod history;
 mod input;
@@ -47,7 +46,7 @@ pub(super) struct Args {
 }
 
 /// How a history of this format is understood where nothing was typed.
-pub(super) fn usual_reading(format: Format, head: &[u8]) -> Reading {
+pub fn usual_reading(format: Format, head: &[u8]) -> Reading {
     Options::default().reading(format, head)
 }
 

@@ -3,9 +3,9 @@
 use std::path::PathBuf;
 
 use super::Args;
-use crate::exit::{Exit, Failure};
-use crate::hunt::lifecycle::record::Record;
-use crate::hunt::results::{self, StoredResult};
+use hunt::lifecycle::record::Record;
+use hunt::results::{self, StoredResult};
+use util::exit::{Exit, Failure};
 
 /// Artifacts of a CI lie a few folders deep.
 const DEPTH: usize = 3;

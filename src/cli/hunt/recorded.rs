@@ -7,14 +7,14 @@ use runs::run_pool::RunPool;
 
 use super::Common;
 use crate::cli::stores;
-use crate::episodes::store::Store;
-use crate::exit::{Exit, Failure};
-use crate::hunt::lifecycle::Source;
-use crate::report::terminal::note;
-use crate::runs::StoreMatch;
-use crate::shrink::locate_store::BUNDLED;
-use crate::shrink::replay::Recorded;
-use crate::{shell, suite};
+use episodes::store::Store;
+use hunt::lifecycle::Source;
+use report::terminal::note;
+use runs::StoreMatch;
+use shrink::locate_store::BUNDLED;
+use shrink::replay::Recorded;
+use util::exit::{Exit, Failure};
+use util::shell;
 
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct StoreOptions {

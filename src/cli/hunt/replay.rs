@@ -12,16 +12,16 @@ use serde_json::json;
 
 use super::recorded::{self, StoreOptions};
 use super::{Common, Format};
-use crate::exit::{Exit, Failure};
-use crate::hunt::lifecycle::Source;
-use crate::judge::{Check, Judged};
-use crate::layout;
-use crate::plan::Plan;
-use crate::report::terminal::note;
-use crate::report::{self, OutputFormat, Reporter, Silent};
-use crate::rundir::EndRecord;
-use crate::runs::{Control, RunRequest, Supervision};
-use crate::shrink::replay::Recorded;
+use hunt::lifecycle::Source;
+use judge::{Check, Judged};
+use report::terminal::note;
+use report::{OutputFormat, Reporter, Silent};
+use rundir::EndRecord;
+use rundir::layout;
+use rundir::plan::Plan;
+use runs::{Control, RunRequest, Supervision};
+use shrink::replay::Recorded;
+use util::exit::{Exit, Failure};
 
 /// The file that the run directory gets.
 const RESULT: &str = "replayed.json";
@@ -38,7 +38,7 @@ pub(in crate::cli) struct Args {
     #[arg(long, default_value = "1", value_parser = clap::value_parser!(u16).range(1..))]
     runs: u16,
     /// Run at this speed instead of the recorded one, such as 1x
-    #[arg(long, value_parser = crate::suite::speed)]
+    #[arg(long, value_parser = suite::speed)]
     speed: Option<u32>,
     /// Play the whole plan, also if the violation has come back or the recorded run was stopped early
     #[arg(long)]

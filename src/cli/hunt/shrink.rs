@@ -12,19 +12,20 @@ use serde_json::{Value, json};
 use super::Common;
 use super::recorded::{self, StoreOptions};
 use crate::cli::{amount, finding};
-use crate::episodes::store::Store;
-use crate::episodes::strategy::Strategy;
-use crate::exit::{Exit, Failure};
-use crate::hunt::found::{self, Header};
-use crate::hunt::lifecycle::Source;
-use crate::hunt::lifecycle::record::Record;
-use crate::judge::Required;
-use crate::report::terminal::{self, Busy, note};
-use crate::shrink::replay::Recorded;
-use crate::shrink::{
+use crate::interrupt;
+use episodes::store::Store;
+use episodes::strategy::Strategy;
+use hunt::found::{self, Header};
+use hunt::lifecycle::Source;
+use hunt::lifecycle::record::Record;
+use judge::Required;
+use report::terminal::{self, Busy, note};
+use shrink::replay::Recorded;
+use shrink::{
     Draft, Limits, Listener, RecordedFaults, SHORT_STEPS_MAX, SameViolation, Shrunk, WorkerTrials, shrink,
 };
-use crate::{files, interrupt, shell};
+use util::exit::{Exit, Failure};
+use util::{files, shell};
 
 const RUNS: u32 = 20;
 const LIMIT: Duration = Duration::from_secs(180);

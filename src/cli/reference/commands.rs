@@ -30,7 +30,7 @@ which you can also name as `raftkv`.
 const DEVELOPMENT: &str = "
 ## Commands for developing raftcheck
 
-`raftcheck --help` leaves these out. Each has its own `--help`.
+`raftcheck --help` leaves these out. Each has its own `--help`. The benchmarks and the scores are in [`cargo xtask`](../internals/testing.md#benchmarks-and-scores).
 
 | command | purpose |
 |---|---|

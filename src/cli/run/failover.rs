@@ -12,12 +12,12 @@ use units::duration_text;
 use super::sources::{GatePart, LoadedSuite};
 use super::{Args, Job};
 use crate::interrupt::runner;
-use crate::judge::Judged;
-use crate::plan::Demands;
-use crate::runs::failover::{self, Cache, NoFailover};
-use crate::runs::{After, RunRequest};
-use crate::suite::scenario::{self, ScenarioSource};
-use crate::suite::{FaultPlan, FaultUse, Language, Replaced, Suite};
+use judge::Judged;
+use rundir::plan::Demands;
+use runs::failover::{self, Cache, NoFailover};
+use runs::{After, RunRequest};
+use suite::scenario::{self, ScenarioSource};
+use suite::{FaultPlan, FaultUse, Language, Replaced, Suite};
 
 /// Whether this suite is fitted to its store, and must see a new leader to pass.
 pub(super) fn applies(args: &Args, loaded: &LoadedSuite) -> bool {

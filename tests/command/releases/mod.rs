@@ -52,20 +52,6 @@ fn runs_of_earlier_releases_are_judged_as_they_were() {
 }
 
 #[test]
-fn results_of_earlier_releases_make_a_book() {
-    for (_, place) in left_behind() {
-        let book = place.path().join("book");
-        let results = place.path().join("results.json");
-        let evidence = &json(&results)["entries"]["ack-before-commit"]["cells"][0]["evidence"][0];
-        finish(raftcheck(&["book", "--out"]).arg(&book).arg("--results").arg(&results)).exits(0);
-        let pages =
-            fs::read_dir(book.join("en")).unwrap().map(|page| fs::read_to_string(page.unwrap().path()));
-        let evidence = evidence.as_str().unwrap();
-        assert!(pages.flatten().any(|page| page.contains(evidence)), "no page shows `{evidence}`");
-    }
-}
-
-#[test]
 fn a_run_of_a_newer_format_is_left_alone() {
     let (_, place) = left_behind().remove(0);
     let run = place.path().join("run");

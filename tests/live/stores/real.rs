@@ -13,7 +13,7 @@ fn etcd_takes_all_actions_and_watches_over_tls() {
     if lacks_program("etcd", "the actions and watches of etcd") {
         return;
     }
-    let (_, file) = raftcheck::suite::shipped::files("etcd-gateway").next().unwrap();
+    let (_, file) = suite::shipped::files("etcd-gateway").next().unwrap();
     let certificates = "environment:\n  ETCD_CERT_FILE: '{cert}'\n  ETCD_KEY_FILE: '{cert-key}'\n  ETCD_TRUSTED_CA_FILE: '{ca}'\n  ETCD_CLIENT_CERT_AUTH: true\n";
     let of_etcdctl =
         "  environment: { ETCDCTL_CERT: '{cert}', ETCDCTL_KEY: '{cert-key}', ETCDCTL_CACERT: '{ca}' }\n";

@@ -1,4 +1,4 @@
-//! `raftcheck selftest`: the catalogue as a regression of raftcheck itself.
+//! `cargo xtask selftest`: the catalogue as a regression of raftcheck itself.
 //!
 //! Invariant: a cell is good only if every one of its runs had the expected verdict; inconclusive is a miss.
 
@@ -13,14 +13,14 @@ use report::Style;
 use report::terminal::print;
 use util::exit::{Exit, Failure};
 
-use super::ask::cells::{CellRunner, EntryOutcome};
-use super::ask::choose::of_group;
-use crate::interrupt;
-use crate::interrupt::runner;
 use catalogue::results::CellResult;
 use catalogue::{Catalogue, CatalogueEntry, Heading};
+use raftcheck::cli::ask::cells::{CellRunner, EntryOutcome};
+use raftcheck::cli::ask::choose::of_group;
+use raftcheck::interrupt;
+use raftcheck::interrupt::runner;
 
-/// The arguments of `raftcheck selftest`.
+/// The arguments of `cargo xtask selftest`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
     /// Only these questions, by name
@@ -33,7 +33,7 @@ pub(super) struct Args {
     #[arg(long, default_value = "3", value_parser = clap::value_parser!(u64).range(1..=1000))]
     runs: u64,
     /// How many questions are asked at the same time. More than one makes answers about speed less exact
-    #[arg(long, value_name = "N", default_value = "1", value_parser = super::jobs)]
+    #[arg(long, value_name = "N", default_value = "1", value_parser = raftcheck::cli::jobs)]
     jobs: usize,
     /// Only the questions of this group: a letter
     #[arg(long, value_name = "LETTER")]
@@ -62,11 +62,11 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let entries: Vec<&CatalogueEntry> =
         catalogue.entries().filter(|entry| names.contains(&entry.id.as_str())).collect();
     let suites = entries.iter().filter_map(|entry| entry.runs()).flat_map(|runs| &runs.suite.suites);
-    super::can_write_runs(&args.out, suites.map(|suite| suite.title()))?;
+    raftcheck::cli::can_write_runs(&args.out, suites.map(|suite| suite.title()))?;
     interrupt::watch()?;
     let testable: Vec<&CatalogueEntry> = entries
         .into_iter()
-        .filter(|entry| entry.runs().is_some() && super::ask::is_installed(entry))
+        .filter(|entry| entry.runs().is_some() && raftcheck::cli::ask::is_installed(entry))
         .collect();
     if let Some(steps) = args.leave_out {
         return Ok(leave_out::main(&testable, steps, &CellRunner::new(&args.out, args.seed, 1), args.jobs));

@@ -1,4 +1,4 @@
-//! `raftcheck selftest --leave-out`: finds cells that pass for a wrong reason.
+//! `cargo xtask selftest --leave-out`: finds cells that pass for a wrong reason.
 //!
 //! A step is *decisive* if some cell of its question does not come out as expected without it. A cell that expects no violation must
 //! notice the absence of such a step. Otherwise it would also pass if the store ignored that step.
@@ -11,9 +11,9 @@ use script::model::Verb;
 use suite::{Expect, Suite};
 use util::exit::Exit;
 
-use crate::cli::ask::cells::CellRunner;
-use crate::interrupt::runner;
 use catalogue::{CatalogueEntry, Runs};
+use raftcheck::cli::ask::cells::CellRunner;
+use raftcheck::interrupt::runner;
 
 /// The steps to leave out.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -41,7 +41,7 @@ pub(super) fn main(
         counted(results.iter().map(|(runs, _)| runs).sum(), "runs"),
         counted(weak, "questions")
     ));
-    if crate::interrupt::interrupted() {
+    if raftcheck::interrupt::interrupted() {
         return Exit::Interrupted;
     }
     results.iter().fold(Exit::AsExpected, |worst, (_, exit)| worst.worst(*exit))
@@ -78,7 +78,7 @@ fn question(
         };
         for line in lines.into_iter().filter(|line| whole.steps.iter().any(|step| step.line == *line)) {
             let passes = cell_runner.once(entry, runs, &without(suite, line)).0.exit == Exit::AsExpected;
-            if crate::interrupt::interrupted() {
+            if raftcheck::interrupt::interrupted() {
                 return (count, exit);
             }
             count += 1;

@@ -14,9 +14,9 @@ use tempfile::TempDir;
 use util::exit::{Exit, Failure};
 
 use super::{END, INSIDE_MEMORY, LEADER, OUTSIDE_MEMORY, PROCESSOR, RATE, Sample};
-use crate::cli::failure;
-use crate::interrupt;
-use crate::interrupt::runner;
+use raftcheck::cli::failure;
+use raftcheck::interrupt;
+use raftcheck::interrupt::runner;
 
 /// Five nodes with default timers, and faults, as in the suites.
 const FAULTS: &str = "\
@@ -109,7 +109,7 @@ pub(super) fn run(text: &str) -> Result<Measured, Failure> {
     let out = tempfile::Builder::new().prefix("raftcheck-bench-").tempdir_in(".")?;
     let suite = suite::read("bench", text.as_bytes(), &[], &suite::vocabulary()).map_err(Failure::harness)?;
     let judged =
-        runner().execute(&RunRequest::new(&suite, text, "raftcheck bench", 1), out.path(), &Silent)?;
+        runner().execute(&RunRequest::new(&suite, text, "cargo xtask bench", 1), out.path(), &Silent)?;
     if interrupt::interrupted() {
         return Err(failure::printed(Exit::Interrupted));
     }

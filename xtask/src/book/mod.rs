@@ -1,4 +1,4 @@
-//! `raftcheck book`: the answer book, made from the catalogue and from what came out when it was run.
+//! `cargo xtask book`: the answer book, made from the catalogue and from what came out when it was run.
 //!
 //! Invariant: the pages are a function of the catalogue and the file of results, so that anybody can make them again and
 //! compare; no page is edited, and a suite that was changed after its run is said to be.
@@ -21,7 +21,7 @@ use catalogue::results::{Results, digest};
 /// The file with the results, in the book's directory.
 const RESULTS: &str = "results.json";
 
-/// The arguments of `raftcheck book`.
+/// The arguments of `cargo xtask book`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
     /// The directory of the book. It also holds the results that `ask --results` wrote
@@ -68,13 +68,13 @@ fn check(
     pages: &BTreeMap<String, String>,
 ) -> Result<Exit, Failure> {
     if !args.out.is_dir() {
-        let message = format!("there is no book in {}: `raftcheck book` writes it", args.out.display());
+        let message = format!("there is no book in {}: `cargo xtask book` writes it", args.out.display());
         return Err(Failure::new(Exit::Differs, message));
     }
     let mut wrong = Vec::new();
     for (name, text) in pages {
         if fs::read_to_string(args.out.join(name)).ok().as_ref() != Some(text) {
-            wrong.push(format!("{} is not what `raftcheck book` writes", args.out.join(name).display()));
+            wrong.push(format!("{} is not what `cargo xtask book` writes", args.out.join(name).display()));
         }
     }
     match leftovers(&args.out, pages) {
@@ -164,10 +164,10 @@ mod tests {
 
     /// The book in the repository.
     fn book() -> PathBuf {
-        Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/answers")
+        Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/answers")
     }
 
-    /// `RAFTCHECK_BLESS=1` rewrites the pages, as `raftcheck book` does.
+    /// `RAFTCHECK_BLESS=1` rewrites the pages, as `cargo xtask book` does.
     #[test]
     fn the_book_is_what_is_written_from_its_results_and_these_are_not_older_than_the_suites() {
         let catalogue = Catalogue::get().unwrap();
@@ -183,9 +183,20 @@ mod tests {
                 write(&book().join(&name), &text).unwrap();
             }
             let found = fs::read_to_string(book().join(&name)).unwrap_or_default();
-            assert!(found == text, "{name} is not what `raftcheck book` writes: run it");
+            assert!(found == text, "{name} is not what `cargo xtask book` writes: run it");
         }
         assert_eq!(leftovers(&book(), &pages(catalogue, &results)).unwrap(), Vec::<PathBuf>::new());
+    }
+
+    #[test]
+    fn the_results_of_the_first_release_make_a_book() {
+        let folder = tempfile::tempdir().unwrap();
+        let archive = Path::new(env!("CARGO_MANIFEST_DIR")).join("../tests/releases/0.1.0.tar.gz");
+        let mut tar = std::process::Command::new("tar");
+        assert!(tar.arg("-xzf").arg(archive).arg("-C").arg(folder.path()).status().unwrap().success());
+        let results = Results::read(&folder.path().join(RESULTS)).unwrap();
+        let evidence = &results.entries["ack-before-commit"].cells[0].evidence[0];
+        assert!(pages(Catalogue::get().unwrap(), &results).values().any(|page| page.contains(evidence)));
     }
 
     #[test]

@@ -1,7 +1,7 @@
-//! `raftcheck bench`: what raftcheck itself costs on this host. Figures, not assertions: a host is busy when it is busy.
+//! `cargo xtask bench`: what raftcheck itself costs on this host. Figures, not assertions: a host is busy when it is busy.
 
 mod checker;
-mod detection;
+pub(crate) mod detection;
 mod greedy;
 mod groups;
 mod halves;
@@ -22,9 +22,9 @@ use serde::{Deserialize, Serialize};
 use util::exit::{Exit, Failure};
 use util::{files, stdout};
 
-use crate::interrupt;
+use raftcheck::interrupt;
 
-/// The arguments of `raftcheck bench`.
+/// The arguments of `cargo xtask bench`.
 #[derive(Clone, Debug, clap::Args)]
 #[command(args_conflicts_with_subcommands = true)]
 pub(super) struct Args {
@@ -34,7 +34,7 @@ pub(super) struct Args {
     #[arg(long, alias = "repeat", default_value = "5", value_parser = clap::value_parser!(u32).range(1..=100))]
     runs: u32,
     #[command(flatten)]
-    rows: crate::cli::Rows,
+    rows: raftcheck::cli::Rows,
     /// Measure what has to be measured inside a sandbox, once
     #[arg(long, hide = true)]
     inside: bool,
@@ -48,8 +48,6 @@ pub(super) struct Args {
 enum Part {
     /// How long the judge takes for histories from easy to hard
     Checker(checker::Args),
-    /// How long `hunt` takes to find each unsafe rule value of the bundled node
-    Detection(detection::Args),
     /// Puts, syncs, heartbeats and leaders of the design `multi-raft`, on loopback
     Groups,
 }
@@ -158,7 +156,6 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     match &args.part {
         Some(Part::Checker(args)) => return checker::main(args),
         Some(Part::Groups) => return Ok(groups::main()?),
-        Some(Part::Detection(args)) => return detection::main(args),
         None => {}
     }
     if args.inside {

@@ -1,4 +1,4 @@
-//! `raftcheck bench detection`: the score of `hunt`. Each unsafe rule value of the bundled node is one bug to find.
+//! `cargo xtask planted-bugs`: the score of `hunt`. Each unsafe rule value of the bundled node is one bug to find.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -7,16 +7,17 @@ use runs::run_pool::{self, RunPool};
 use runs::workers::{Capacity, Processes};
 
 use super::halves::Half;
-use crate::cli::{amount, stores};
-use crate::episodes::options::SearchOptions;
-use crate::episodes::subject::Subject;
-use crate::exit::{Exit, Failure};
-use crate::hunt::finding::Finding;
-use crate::hunt::search::Search;
-use crate::interrupt::runner;
-use crate::runs::part::Part;
-use crate::suite::Suite;
-use crate::{interrupt, report, runs, stdout, suite};
+use episodes::options::SearchOptions;
+use episodes::subject::Subject;
+use hunt::finding::Finding;
+use hunt::search::Search;
+use raftcheck::cli::{amount, stores};
+use raftcheck::interrupt;
+use raftcheck::interrupt::runner;
+use runs::part::Part;
+use suite::Suite;
+use util::exit::{Exit, Failure};
+use util::stdout;
 
 /// The last lines count the values that were found within each of these times, in seconds.
 const SUMMARY_BOUNDS: [f64; 2] = [10.0, 60.0];
@@ -45,9 +46,9 @@ const SAMPLE: [&str; 15] = [
     "snapshot_contents=no_term",
 ];
 
-/// The arguments of `raftcheck bench detection`.
+/// The arguments of `cargo xtask planted-bugs`.
 #[derive(Clone, Debug, clap::Args)]
-pub(super) struct Args {
+pub(crate) struct Args {
     /// Only the values that contain one of these texts
     #[arg(long, value_name = "TEXT", num_args = 1..)]
     only: Vec<String>,
@@ -79,7 +80,7 @@ pub(super) struct Args {
     #[arg(long)]
     seed: Option<u64>,
     /// How many episodes go on side by side
-    #[arg(long, value_parser = crate::cli::jobs)]
+    #[arg(long, value_parser = raftcheck::cli::jobs)]
     jobs: Option<usize>,
 }
 
@@ -153,7 +154,7 @@ impl Searched {
 }
 
 /// Prints the table as Markdown, a row at a time.
-pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
+pub(crate) fn main(args: &Args) -> Result<Exit, Failure> {
     let values: Vec<&str> = raftkv::raft::rules::UNSAFE_RULES
         .iter()
         .copied()

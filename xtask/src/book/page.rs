@@ -7,18 +7,18 @@ use std::fmt::Write as _;
 use checker::properties::names::LOST_COMMITS;
 use suite::{Expect, Language, Suite, localized};
 
-use crate::cli::ask::figures::Figures;
-use crate::cli::ask::sentence::{Mark, Violated, outcome, sentence};
-use crate::cli::ask::sources;
-use crate::cli::ask::symptom::PLACEHOLDER;
 use catalogue::results::{CellResult, EntryResult, Results, digest};
 use catalogue::symptom::Cause;
 use catalogue::{Catalogue, CatalogueEntry, EntryAnswer, GROUPS, Runs, group_title};
+use raftcheck::cli::ask::figures::Figures;
+use raftcheck::cli::ask::sentence::{Mark, Violated, outcome, sentence};
+use raftcheck::cli::ask::sources;
+use raftcheck::cli::ask::symptom::PLACEHOLDER;
 
 pub(super) const LANGUAGES: [Language; 2] = [Language::Zh, Language::En];
 
 const GENERATED: &str =
-    "<!-- Written by `raftcheck book` from the suites and from results.json. Do not edit. -->\n";
+    "<!-- Written by `cargo xtask book` from the suites and from results.json. Do not edit. -->\n";
 
 pub(super) fn folder(language: Language) -> String {
     localized!(language, "zh", "en")

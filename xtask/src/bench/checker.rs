@@ -1,4 +1,4 @@
-//! `raftcheck bench checker`: how long the judge takes for histories from easy to hard, and how much memory.
+//! `cargo xtask bench checker`: how long the judge takes for histories from easy to hard, and how much memory.
 //!
 //! Every case is generated from a fixed seed, so that the table means the same on every host, and is judged in a process
 //! of its own, so that its memory is its own. The check time is that of the judgement alone, without reading a file. Beside
@@ -17,18 +17,18 @@ use util::exit::{Exit, Failure};
 use util::stdout::print;
 
 use super::{greedy, large, porcupine, recorded};
-use crate::cli::child::{self, StderrMode};
-use crate::cli::failure;
-use crate::interrupt;
+use raftcheck::cli::child::{self, StderrMode};
+use raftcheck::cli::failure;
+use raftcheck::interrupt;
 
-/// The arguments of `raftcheck bench checker`.
+/// The arguments of `cargo xtask bench checker`.
 #[derive(Clone, Debug, clap::Args)]
 pub(super) struct Args {
     /// How often each case is judged
     #[arg(long, alias = "repeat", default_value = "5", value_parser = clap::value_parser!(u32).range(1..=100))]
     runs: u32,
     #[command(flatten)]
-    rows: crate::cli::Rows,
+    rows: raftcheck::cli::Rows,
     /// Measure large histories instead, from their files; that takes minutes and up to 2 GB of the directory for
     /// temporary files
     #[arg(long)]

@@ -10,7 +10,7 @@ use stores::system::NodeId;
 use util::exit::{Exit, Failure};
 
 use super::{CLOCK, CUT, PATCH, SANDBOX, SYNC, Sample, network, victim};
-use crate::cli::child::{self, StderrMode};
+use raftcheck::cli::child::{self, StderrMode};
 
 const NODES: u16 = 5;
 /// Cuts and heals that are timed.

@@ -1,4 +1,4 @@
-//! `raftcheck bench checker --large`: histories of a million calls and more, from the file to the verdict.
+//! `cargo xtask bench checker --large`: histories of a million calls and more, from the file to the verdict.
 //!
 //! Each file is written by `raftcheck generate` and judged by `raftcheck check`, as anybody would, so a figure has all in it:
 //! starting, reading, judging, and the memory at its peak. The files lie in the directory for temporary files (`TMPDIR`) and
@@ -13,7 +13,7 @@ use util::exit::{Exit, Failure};
 use util::stdout::print;
 
 use super::number;
-use crate::cli::child::{self, StderrMode};
+use raftcheck::cli::child::{self, StderrMode};
 
 struct Case {
     name: &'static str,

@@ -1,4 +1,4 @@
-//! `raftcheck bench checker --porcupine DIR`: the checker beside Porcupine, on the same histories of registers.
+//! `cargo xtask bench checker --porcupine DIR`: the checker beside Porcupine, on the same histories of registers.
 //!
 //! Invariant: the two take turns, with the same limits, and neither time includes reading. Different verdicts are an error.
 
@@ -47,7 +47,7 @@ pub(super) fn main(source: &Path, repeat: u32) -> io::Result<()> {
             if !other.contains(&None) {
                 other.push(porcupine(folder)?);
             }
-            if crate::interrupt::interrupted() {
+            if raftcheck::interrupt::interrupted() {
                 return Err(io::ErrorKind::Interrupted.into());
             }
         }

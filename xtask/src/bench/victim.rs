@@ -15,7 +15,7 @@ use stores::system::{NodeCommand, NodeId};
 use util::exit::{Exit, Failure};
 
 use super::{SEEN_CLOCK, Sample};
-use crate::interrupt::runner;
+use raftcheck::interrupt::runner;
 
 /// Changes whose effect is looked for.
 const CHANGES: usize = 40;

@@ -1,4 +1,4 @@
-//! `raftcheck bench checker FILE...`: how long the judge takes for histories that somebody recorded.
+//! `cargo xtask bench checker FILE...`: how long the judge takes for histories that somebody recorded.
 //!
 //! The time is that of the judgement alone, without reading the file; formats and models are found in the files, as
 //! `raftcheck check` finds them. Beside it stands the textbook search ([`greedy`]) where it knows the model. The last row is
@@ -16,7 +16,7 @@ use util::stdout::print;
 
 use super::checker::{GREEDY_MEMORY_BYTES, GREEDY_TIME, MEMORY_BYTES, TIME};
 use super::{greedy, number};
-use crate::cli::check;
+use raftcheck::cli::check;
 
 /// The times measured for one file, or for all files.
 #[derive(Debug, Serialize)]

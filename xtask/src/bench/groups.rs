@@ -1,4 +1,4 @@
-//! `raftcheck bench groups`: the cost of more Raft groups in one process, and the places of their leaders.
+//! `cargo xtask bench groups`: the cost of more Raft groups in one process, and the places of their leaders.
 
 use std::io::{self, BufRead, BufReader, Read, Write};
 use std::net::{Ipv4Addr, TcpStream};

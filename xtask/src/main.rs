@@ -1,0 +1,79 @@
+//! `cargo xtask`: the tools of raftcheck's developers. They are not installed.
+//!
+//! Invariant: this program also takes every command of `raftcheck`. A run starts its recorder and the bundled nodes from the
+//! executable of its caller, so the tools run the code that they were built with.
+
+mod bench;
+mod book;
+mod optimised;
+mod scores;
+mod selftest;
+
+use std::process::ExitCode;
+
+use clap::{CommandFactory, Parser};
+use raftcheck::cli::{self, failure};
+use util::allocator::Allocator;
+use util::exit::{Exit, Failure};
+
+#[global_allocator]
+static ALLOCATOR: Allocator = Allocator;
+
+/// The benchmarks, the scores and the answer book of raftcheck.
+#[derive(Parser)]
+#[command(bin_name = "cargo xtask")]
+enum Task {
+    /// Measure raftcheck itself on this host
+    Bench(bench::Args),
+    /// Run all questions of `ask` as a test of raftcheck itself
+    Selftest(selftest::Args),
+    /// Write the answer book from the catalogue and its results
+    Book(book::Args),
+    /// Score: how long a hunt takes to find each bug that is planted in the bundled store
+    PlantedBugs(bench::detection::Args),
+    /// Score: how many known bugs of real stores a hunt finds
+    RealBugs(scores::Args),
+    /// Score: how many planted mistakes of a store the gate catches
+    Mutants(scores::Args),
+    /// Score: how often a correct store is accused
+    FalseAlarms(scores::Args),
+    /// Score: the table of real stores under every kind of fault
+    Stores(scores::Args),
+}
+
+fn main() -> ExitCode {
+    let is_of_raftcheck = std::env::args_os().nth(1).is_some_and(|name| cli::has_command(&name));
+    if is_of_raftcheck { cli::main() } else { cli::main_of(Task::command(), carry_out) }.into()
+}
+
+fn carry_out(task: Task) -> Result<Exit, Failure> {
+    cli::log();
+    match task {
+        Task::Bench(_) | Task::PlantedBugs(_) if cfg!(debug_assertions) => Err(optimised::repeat_command()),
+        Task::Bench(args) => bench::main(&args).map_err(failure::unless_interrupted),
+        Task::Selftest(args) => selftest::main(&args),
+        Task::Book(args) => book::main(&args),
+        Task::PlantedBugs(args) => {
+            scores::print_commit();
+            bench::detection::main(&args).map_err(failure::unless_interrupted)
+        }
+        Task::RealBugs(args) => Err(scores::run("benchmark/score.py", &args)),
+        Task::Mutants(args) => Err(scores::run("mutants/score", &args)),
+        Task::FalseAlarms(args) => Err(scores::run("false-alarms/count.py", &args)),
+        Task::Stores(args) => Err(scores::run("table/make-table", &args)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn no_task_hides_behind_a_command_of_raftcheck() {
+        Task::command().debug_assert();
+        assert!(cli::has_command("record".as_ref()));
+        for task in Task::command().get_subcommands() {
+            assert!(!cli::has_command(task.get_name().as_ref()), "{task}");
+        }
+    }
+}
