@@ -7,6 +7,7 @@
 mod expectation;
 mod matrix;
 mod question;
+mod rules;
 mod scenario;
 
 use checker::params::{Setting, SettingType};
@@ -23,14 +24,14 @@ const SIZE: &str = r"^ *(([0-9]+\.?[0-9]*|\.[0-9]+) *(B|kB|MB|GB|KiB|MiB|GiB) *)
 const RATE: &str = r"^[0-9]+(\.[0-9]+)?/(s|m|h)$";
 const PERCENTAGE: &str = r"^[0-9]+(\.[0-9]+)? *%$";
 
-/// The schema of a whole suite file: without a matrix, with one whose cells fill in templates, or a portable scenario.
+/// The schema of a whole suite file: without a matrix, with one whose cells fill in templates, a portable scenario, or a file of rules.
 pub fn schema(vocabulary: &Vocabulary) -> Value {
     let alone = suite(vocabulary);
     json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "raftcheck suite",
         "description": "A suite of raftcheck: the store, its clients, the faults and the expected verdict.",
-        "anyOf": [alone, matrix::suite(&alone, vocabulary), scenario::scenario(&alone)],
+        "anyOf": [alone, matrix::suite(&alone, vocabulary), scenario::scenario(&alone), rules::file(&alone)],
     })
 }
 
@@ -299,7 +300,7 @@ fn system(system: &SystemEntry) -> Value {
     });
     properties.insert("program".to_owned(), first);
     if let Some(rule_book) = &system.rules {
-        properties.insert("rules".to_owned(), rules(rule_book));
+        properties.insert("rules".to_owned(), settings_of_store(rule_book));
     }
     object(system.entry.summary, properties, &required)
 }
@@ -320,7 +321,7 @@ fn of_file(vocabulary: &Vocabulary) -> Option<Value> {
     Some(schema)
 }
 
-fn rules(rule_book: &RuleBook) -> Value {
+fn settings_of_store(rule_book: &RuleBook) -> Value {
     let mut properties = Map::new();
     for rule in &rule_book.rules {
         let mut schema =

@@ -108,8 +108,15 @@ fn invalid_members(schema: &Value, value: &Value, path: &str) -> Option<String> 
         None if schema.get("additionalProperties") == Some(&json!(false)) => {
             Some(format!("{path}: `{name}` is unknown"))
         }
-        None => None,
+        None => invalid(schema.get("additionalProperties")?, member, &format!("{path}.{name}")),
     })
+}
+
+#[test]
+fn the_built_in_rules_are_valid() {
+    let (schema, text) = (schema(&vocabulary()), include_str!("../../../rules/src/raft.yaml"));
+    assert_eq!(invalid(&schema, &yaml(text), "rules"), None);
+    assert!(invalid(&schema, &yaml(&text.replacen("  needs:", "  need:", 1)), "rules").is_some());
 }
 
 #[test]
