@@ -161,9 +161,9 @@ fn check(
         return transactions::check(name, &mut input.into_text(), objects, &cost, input_count, options)
             .map_err(with_advice);
     }
-    let format = options.format(formats::detect(&input.head)).ok_or_else(|| {
-        Failure::usage(format!("{name}:1:1: {}{advice}", input::why_no_history(&input.head)))
-    })?;
+    let format = options
+        .format(formats::detect(&input.head))
+        .ok_or_else(|| Failure::usage(format!("{name}:1:1: {}", input::why_no_history(&input.head))))?;
     let reading = options.reading(format, &input.head);
     let mut recorded = match formats::read_from(format, &mut input.into_text(), &reading, &cost.budget) {
         Ok(recorded) => recorded,

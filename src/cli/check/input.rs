@@ -35,20 +35,24 @@ impl HistoryInput {
             Ok((head, Box::new(rest)))
         };
         match open() {
+            // A reader of lines would take such a history for its first event.
+            Ok((head, _)) if head.trim_ascii_end().contains(&b'\r') && !head.contains(&b'\n') => {
+                Err(Failure::usage(format!(
+                    "{name}: its lines end with a carriage return alone. Convert them: tr '\\r' '\\n' <FILE | raftcheck check -"
+                )))
+            }
             Ok((head, rest)) => Ok(HistoryInput { name, head, rest }),
             Err(error) => Err(Failure::usage(format!("{name}: {error}"))),
         }
     }
 
-    /// What to add to an error, if the history was saved in a way that no reader takes.
+    /// What to add to an error, if the history is in another encoding.
     pub(super) fn advice(&self) -> &'static str {
         // The last character may be cut off.
         let is_utf8 =
             std::str::from_utf8(&self.head).map_or_else(|error| error.error_len().is_none(), |_| true);
         if !is_utf8 || self.head.contains(&0) {
             "; the file is not in UTF-8. Convert it, as in: iconv -f WINDOWS-1252 -t UTF-8 FILE | raftcheck check -"
-        } else if self.head.contains(&b'\r') && !self.head.contains(&b'\n') {
-            "; its lines end with a carriage return alone. Convert them: tr '\\r' '\\n' <FILE | raftcheck check -"
         } else {
             ""
         }
@@ -82,6 +86,7 @@ pub(super) fn why_no_history(head: &[u8]) -> &'static str {
         [0xff, 0xfe, 0, 0, ..] | [0, 0, 0xfe, 0xff, ..] => {
             "this is UTF-32: iconv -f UTF-32 -t UTF-8 FILE | raftcheck check -"
         }
+        [_, 0, ..] | [0, ..] => "the file is not in UTF-8, and has no byte order mark: save it as UTF-8",
         [0x28, 0xb5, 0x2f, 0xfd, ..] => "this is compressed: zstdcat FILE | raftcheck check -",
         _ if head.starts_with(b"```") => {
             "this begins with the ``` of Markdown: remove that line and the last one"

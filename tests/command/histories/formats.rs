@@ -182,6 +182,7 @@ fn every_encoding_that_windows_saves_is_read() {
         std::fs::write(&file, bytes).expect("written");
         check(&file, &[]).exits(VIOLATED).prints("lines 3 .. 4  process 0  read x -> \"è\"");
     }
+    judge("returns", &text.replace("\r\n", "\r"), &[]).exits(USAGE).complains("a carriage return alone");
     let unmarked = place.write("unmarked", Vec::from_iter(text.encode_utf16().flat_map(u16::to_le_bytes)));
     check(&unmarked, &[]).exits(USAGE).complains("the file is not in UTF-8");
     let file = place.path().join("cp1252");
