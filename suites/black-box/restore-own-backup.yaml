@@ -19,7 +19,6 @@ procedures:
         optional: one-of
       - checkpoint: L
         optional: one-of
-      - wait: 10ms
   restore:
     steps:
       - fault: { restore-backup: {} }
@@ -123,16 +122,23 @@ matrix:
                 - call: back-up
             - wait: 1ms
               label: copied
-          - - repeat: 1000
-              until: elapsed(copied) > 0s or elapsed(slow) >= 2s
-              do: [call: flush]
+          - - let: { Copied: 0 }
+            - repeat: 1000
+              until: Copied = 1 or elapsed(slow) >= 2s
+              # `until` itself would wait for a label that has not been passed.
+              do: &flush
+                - call: flush
+                - wait: elapsed(copied) > 0s
+                  within: 10ms
+                  then: [let: { Copied: 1 }]
+                  else: []
             # A store with many files would take minutes at that speed.
             - heal: slow
             - fault: { disk-slow: { target: L, sync: 1ms, read: 3ms, limit: none } }
               label: less_slow
             - repeat: 10000
-              until: elapsed(copied) > 0s or elapsed(slow) >= 30s
-              do: [call: flush]
+              until: Copied = 1 or elapsed(slow) >= 30s
+              do: *flush
             - call: some-writes
             - heal: less_slow
       - if: not rewrote(L, backup)
