@@ -44,13 +44,13 @@ pub(super) fn filter_before(rest: &[libc::sock_filter]) -> Vec<libc::sock_filter
 /// What a call does with its path.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Lookup {
-    /// It asks whether the file exists, or for its attributes.
+    /// The call asks whether the file exists, or for its attributes.
     Ask,
-    /// It opens a file or a folder for reading.
+    /// The call opens a file or a folder for reading.
     Read,
-    /// It creates the file if that is missing.
+    /// The call creates the file if that is missing.
     Create,
-    /// It needs no earlier content, because it truncates the file or demands a new one.
+    /// The call needs no earlier content, because it truncates the file or demands a new one.
     Replace,
 }
 

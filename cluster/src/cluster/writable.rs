@@ -28,7 +28,7 @@ enum Claim {
 pub(super) struct WritablePaths {
     /// The paths without links.
     pub(super) paths: Vec<PathBuf>,
-    /// Those that are folders, each with its claim.
+    /// The writable folders, each with its claim.
     folders: Vec<(PathBuf, File)>,
 }
 

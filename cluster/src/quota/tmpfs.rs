@@ -17,7 +17,7 @@ use crate::mount_table::MountTable;
 /// How the entries of a tmpfs appear to their writer.
 #[derive(Debug)]
 pub(crate) enum Layout {
-    /// They appear below the mount point.
+    /// The files appear below the mount point.
     Plain,
     /// Each of these folders of the tmpfs is the upper directory of an overlay at the given path.
     Overlays(Vec<(PathBuf, PathBuf)>),

@@ -202,7 +202,7 @@ fn with_ids(subject: &Subject) -> Vec<&str> {
     kinds
 }
 
-/// Those workloads of a store that show the most of a restore. Empty if it has no backups, or if no workload can be judged across one.
+/// The workloads of a store that show the most of a restore. Empty if it has no backups, or if no workload can be judged across one.
 fn for_restores(subject: &Subject) -> Vec<&str> {
     let mut kinds = subject.workload_kinds();
     let worth = |kind: &str| workloads::find(kind).map(|kind| kind.after_restore);

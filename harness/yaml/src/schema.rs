@@ -7,7 +7,7 @@ use serde_json::{Map, Value, json};
 /// A shorter part takes less room than a reference to it and its definition.
 const SHARED_BYTES_MIN: usize = 80;
 
-/// The same schema, with references in the place of its repeated parts.
+/// Replaces the repeated parts of a schema by references to its `$defs`.
 pub fn with_definitions(mut schema: Value) -> Value {
     let mut sharing = Sharing::default();
     sharing.count(&mut schema);

@@ -15,7 +15,7 @@ use serde_json::{Value as Json, json};
 use stores::system::NodeId;
 use tempfile::TempDir;
 
-/// Its node n2 has crashed after an injected disk error.
+/// A saved run in which n2 has crashed after an injected disk error.
 const CRASHED: &str = "real-stores/runs/pysyncobj-empty-journal";
 
 const LOGS: [&str; 8] = [

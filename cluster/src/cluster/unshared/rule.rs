@@ -41,7 +41,7 @@ impl Layers {
         self.of_clients.iter().filter(is_theirs).map(|(path, _)| path.as_path())
     }
 
-    /// Those of them that are neither a node's nor the command's own.
+    /// The files of the clients that are neither a node's nor the command's own.
     fn unseen<'a>(&'a self, at_node: &Lookups) -> impl Iterator<Item = &'a Path> {
         self.files_of_clients().filter(|path| {
             let is_created = has(at_node, path, Lookup::Create);

@@ -16,7 +16,7 @@ use crate::tree::{MapEntry, YamlNode, YamlValue};
 enum Optional {
     No,
     Yes,
-    /// It is left out only if the store can take another such step of the same list.
+    /// The step is left out only if the store can take another such step of the same list.
     OneOf,
 }
 

@@ -45,7 +45,7 @@ pub const CONTROL: &str = include_str!("control.yaml");
 const SECTION: &str = "scenario";
 /// The key beside a step that may be left out for a store that cannot take it.
 pub(crate) const OPTIONAL: &str = "optional";
-/// Its value for the steps of a list of which the store must be able to take at least one.
+/// The value of `optional` for the steps of a list of which the store must be able to take at least one.
 pub(crate) const ONE_OF: &str = "one-of";
 /// The key beside a step that belongs to only one [`Case`], and the key of a situation that describes both.
 pub(crate) const WORST_CASE: &str = "worst-case";
