@@ -62,10 +62,10 @@ pub(super) fn fits(
     name: &str,
     replaced: suite::Replaced<'_>,
     sets: &[String],
-    vocabulary: &suite::Vocabulary,
+    registry: &suite::Registry,
 ) -> bool {
     find(name).is_some_and(|built_in| {
-        suite::read_file_for(replaced, name, built_in.text.as_bytes(), sets, vocabulary).is_ok()
+        suite::read_file_for(replaced, name, built_in.text.as_bytes(), sets, registry).is_ok()
     })
 }
 
@@ -75,9 +75,9 @@ mod tests {
 
     #[test]
     fn every_general_suite_has_its_name_and_says_what_it_does() {
-        let vocabulary = suite::vocabulary();
+        let registry = suite::registry();
         for built_in in all() {
-            let read = suite::read(built_in.name(), built_in.text.as_bytes(), &[], &vocabulary);
+            let read = suite::read(built_in.name(), built_in.text.as_bytes(), &[], &registry);
             let read = read.unwrap_or_else(|problems| panic!("{problems}"));
             assert_eq!(read.name, built_in.name());
             assert!(built_in.summary().len() > SHORT, "{}: {}", built_in.name(), built_in.summary());

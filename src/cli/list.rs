@@ -11,7 +11,7 @@ use report::document::Document;
 use report::terminal::fit;
 use script::expr::Function;
 use stores::registry::BUNDLED;
-use suite::{RegistryEntry, Vocabulary};
+use suite::{Registry, RegistryEntry};
 use util::exit::{Exit, Failure};
 use util::stdout::print;
 
@@ -73,13 +73,13 @@ struct Item {
 }
 
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
-    let vocabulary = &suite::vocabulary();
+    let registry = &suite::registry();
     let text = match (args.topic, &args.name) {
-        (topic, _) if args.markdown => markdown(topic, vocabulary)?,
+        (topic, _) if args.markdown => markdown(topic, registry)?,
         (Some(Topic::Functions), program) => super::functions::list(program.as_deref())?,
         (None, _) => index(),
-        (Some(topic), None) => overview(topic, vocabulary)?,
-        (Some(topic), Some(name)) => page(topic, name, vocabulary)?,
+        (Some(topic), None) => overview(topic, registry)?,
+        (Some(topic), Some(name)) => page(topic, name, registry)?,
     };
     print(&text);
     Ok(Exit::AsExpected)
@@ -87,15 +87,15 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 
 /// Prints the JSON schema of suite files, or of store files.
 pub(super) fn schema(of_store: bool) -> Exit {
-    let schema = if of_store { suite::store_schema() } else { suite::schema(&suite::vocabulary()) };
+    let schema = if of_store { suite::store_schema() } else { suite::schema(&suite::registry()) };
     print(&(suite::with_definitions(schema).to_string() + "\n"));
     Exit::AsExpected
 }
 
-fn markdown(topic: Option<Topic>, vocabulary: &Vocabulary) -> Result<String, Failure> {
+fn markdown(topic: Option<Topic>, registry: &Registry) -> Result<String, Failure> {
     match topic {
-        Some(Topic::Faults) => Ok(reference::faults::page(vocabulary)),
-        Some(Topic::Checks) => reference::checks::page(vocabulary),
+        Some(Topic::Faults) => Ok(reference::faults::page(registry)),
+        Some(Topic::Checks) => reference::checks::page(registry),
         Some(Topic::StoreKeys) => Ok(suite::store_reference()),
         Some(Topic::Commands) => Ok(reference::commands::page()),
         Some(Topic::ExitCodes) => Ok(reference::exit_codes::page()),
@@ -116,8 +116,8 @@ fn index() -> String {
     listing("topics", rows, "Add a NAME to see one entry in full: raftcheck list checks linearizable")
 }
 
-fn overview(topic: Topic, vocabulary: &Vocabulary) -> Result<String, Failure> {
-    let rows = items(topic, vocabulary)?.into_iter().map(|item| (item.name, item.summary));
+fn overview(topic: Topic, registry: &Registry) -> Result<String, Failure> {
+    let rows = items(topic, registry)?.into_iter().map(|item| (item.name, item.summary));
     Ok(listing(title(topic), rows, &see_also(topic)))
 }
 
@@ -130,8 +130,8 @@ fn listing(title: &str, rows: impl Iterator<Item = (String, String)>, closing: &
     fit(&document.terminal(Style::of(&io::stdout())))
 }
 
-fn page(topic: Topic, name: &str, vocabulary: &Vocabulary) -> Result<String, Failure> {
-    let mut items = items(topic, vocabulary)?;
+fn page(topic: Topic, name: &str, registry: &Registry) -> Result<String, Failure> {
+    let mut items = items(topic, registry)?;
     match items.iter().position(|item| item.name == name) {
         // These pages end with a file that users copy, so nothing may follow it.
         Some(position) if matches!(topic, Topic::Suites | Topic::Stores) => {
@@ -243,10 +243,10 @@ fn sentence(name: &str, summary: &str) -> Item {
     Item { name: name.to_owned(), summary: summary.to_owned(), page }
 }
 
-fn items(topic: Topic, vocabulary: &Vocabulary) -> Result<Vec<Item>, Failure> {
+fn items(topic: Topic, registry: &Registry) -> Result<Vec<Item>, Failure> {
     Ok(match topic {
         Topic::Suites => builtin_suites::all().map(carried_suite).chain([rules_of_raft()]).collect(),
-        Topic::Stores => vocabulary.systems.iter().map(system).collect(),
+        Topic::Stores => registry.systems.iter().map(system).collect(),
         Topic::StoreKeys => store_keys(),
         // Only a program has them.
         Topic::Functions => Vec::new(),
@@ -254,14 +254,14 @@ fn items(topic: Topic, vocabulary: &Vocabulary) -> Result<Vec<Item>, Failure> {
         Topic::Conditions => {
             Function::ALL.iter().map(|function| sentence(function.name(), function.summary())).collect()
         }
-        Topic::Workloads => vocabulary.workloads.iter().map(|workload| entry(&workload.entry)).collect(),
-        Topic::Faults => vocabulary.faults.iter().map(|fault| entry(&fault.entry)).collect(),
+        Topic::Workloads => registry.workloads.iter().map(|workload| entry(&workload.entry)).collect(),
+        Topic::Faults => registry.faults.iter().map(|fault| entry(&fault.entry)).collect(),
         Topic::Checks => {
-            check_docs::groups(vocabulary)?.into_iter().flat_map(|group| group.checks).map(check).collect()
+            check_docs::groups(registry)?.into_iter().flat_map(|group| group.checks).map(check).collect()
         }
         Topic::Commands => commands(),
         Topic::ExitCodes => Exit::ALL.map(|exit| sentence(&exit.code().to_string(), exit.meaning())).into(),
-        Topic::Measures => vocabulary
+        Topic::Measures => registry
             .measures
             .iter()
             .map(|measure| {
@@ -271,7 +271,7 @@ fn items(topic: Topic, vocabulary: &Vocabulary) -> Result<Vec<Item>, Failure> {
                 Item { name: measure.name.to_owned(), summary: measure.summary.to_owned(), page: fit(&page) }
             })
             .collect(),
-        Topic::Rules => vocabulary
+        Topic::Rules => registry
             .systems
             .iter()
             .filter(|system| system.entry.name == BUNDLED.name)

@@ -4,20 +4,17 @@ use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use parking_lot::Mutex;
-use suite::{Problems, Vocabulary};
+use suite::{Problems, Registry};
 use util::exit::{Exit, Failure};
 use util::shell;
 
 use super::{builtin_suites, failure};
 
-/// The vocabulary with the store of a file, under the name by which a suite calls it. The name of a built-in store needs no file.
-pub fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Result<Vocabulary, Failure> {
-    if vocabulary
-        .systems
-        .iter()
-        .any(|system| system.entry.name == name || system.file.as_deref() == Some(name))
+/// The registry with the store of a file, under the name by which a suite calls it. The name of a built-in store needs no file.
+pub fn with_file(registry: Registry, path: &Path, name: &str) -> Result<Registry, Failure> {
+    if registry.systems.iter().any(|system| system.entry.name == name || system.file.as_deref() == Some(name))
     {
-        return Ok(vocabulary);
+        return Ok(registry);
     }
     let shown = path.display().to_string();
     let bytes = std::fs::read(path);
@@ -29,7 +26,7 @@ pub fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Result<Voca
         )));
     }
     let bytes = bytes.map_err(|error| {
-        let names: Vec<&str> = vocabulary.systems.iter().map(|system| system.entry.name).collect();
+        let names: Vec<&str> = registry.systems.iter().map(|system| system.entry.name).collect();
         let file = PathBuf::from(format!("{shown}.yaml"));
         let help = if file.is_file() {
             format!("did you mean {}?", shell::path(&file))
@@ -46,7 +43,7 @@ pub fn with_file(vocabulary: Vocabulary, path: &Path, name: &str) -> Result<Voca
             if let Some(warnings) = &file.warnings {
                 warn_once(path, warnings);
             }
-            Ok(suite::with_store(vocabulary, name, file.description))
+            Ok(suite::with_store(registry, name, file.description))
         }
         Err(problems) => {
             failure::print_problems(&problems);

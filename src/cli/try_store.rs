@@ -43,8 +43,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let named = args.store.clone().or(args.store_option.clone());
     let store = named.clone().map_or_else(|| default_store::required("try"), Ok)?;
     let name = store.display().to_string();
-    let vocabulary = super::stores::with_file(suite::vocabulary(), &store, &name)?;
-    let suite = read(args, &name, &vocabulary)?;
+    let registry = super::stores::with_file(suite::registry(), &store, &name)?;
+    let suite = read(args, &name, &registry)?;
     let (directory, _lock) = util::output_folder::create(&args.out)
         .and_then(|()| claim(&args.out.join("try"), &suite.system.system))
         .map_err(|error| Failure::harness(format!("{error}; choose another place with --out DIR")))?;
@@ -55,7 +55,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let exit = carry_out(&directory, &suite)?;
     let next = match named.is_none() && default_store::exists() {
         true => Some("raftcheck hunt".to_owned()),
-        false => first_run(args, &store, suite.system.nodes, &vocabulary),
+        false => first_run(args, &store, suite.system.nodes, &registry),
     };
     if exit == Exit::AsExpected
         && let Some(command) = next
@@ -67,12 +67,12 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 }
 
 /// The command that runs the first suite that fits the store as it was tried. One node has no partition, for example.
-fn first_run(args: &Args, store: &Path, nodes: u16, vocabulary: &suite::Vocabulary) -> Option<String> {
+fn first_run(args: &Args, store: &Path, nodes: u16, registry: &suite::Registry) -> Option<String> {
     let name = store.display().to_string();
     let replaced = suite::Replaced { nodes: args.nodes, ..suite::Replaced::store(&name) };
     // A file or folder of that name would be run instead.
     let fits = |suite: &&str| {
-        !Path::new(suite).exists() && builtin_suites::fits(suite, replaced, &args.set, vocabulary)
+        !Path::new(suite).exists() && builtin_suites::fits(suite, replaced, &args.set, registry)
     };
     let suite = (nodes > 1).then_some("partition").into_iter().chain(["kill", "pause", "race"]).find(fits)?;
     Some(format!("raftcheck run {suite} --store {}", shell::path(store)))
@@ -90,20 +90,20 @@ fn options(args: &Args) -> String {
 }
 
 /// The smallest suite of this store: its `system` is what is tried.
-fn read(args: &Args, name: &str, vocabulary: &suite::Vocabulary) -> Result<suite::Suite, Failure> {
+fn read(args: &Args, name: &str, registry: &suite::Registry) -> Result<suite::Suite, Failure> {
     let text = format!(
         "version: 1\nname: try\nsystem: {{ use: {}, nodes: {NODES} }}\nworkload: {{ kind: register, mix: {{ read: 1, write: 1 }} }}\nduration: 1s\n",
         serde_json::Value::from(name)
     );
     let read = suite::read_file_for(
         suite::Replaced {
-            nodes: args.nodes.or_else(|| vocabulary.system(name)?.facts.sizes.first().copied()),
+            nodes: args.nodes.or_else(|| registry.system(name)?.facts.sizes.first().copied()),
             ..suite::Replaced::store(name)
         },
         "the store",
         text.as_bytes(),
         &args.set,
-        vocabulary,
+        registry,
     );
     read.map(|(mut file, _)| file.suites.swap_remove(0)).map_err(|problems| {
         terminal::note(&problems.to_string());

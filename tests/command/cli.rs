@@ -162,7 +162,7 @@ fn head(nodes: u8) -> String {
 }
 
 #[test]
-fn the_schema_is_json_and_knows_the_vocabulary() {
+fn the_schema_is_json_and_knows_the_registry() {
     let done = typed(&["schema"]).exits(0);
     let schema: serde_json::Value = serde_json::from_str(&done.stdout).expect("JSON");
     assert!(schema["$schema"].as_str().is_some_and(|name| name.contains("json-schema")), "{done}");

@@ -112,7 +112,7 @@ fn each_key_of_a_suite_is_explained() {
         .flat_map(|page| code_words(page).into_iter().chain(commented_keys(page)).chain(headings(page)))
         .collect();
     let (mut seen, mut missing) = (0, BTreeSet::new());
-    walk(&suite::schema(&suite::vocabulary()), &mut Vec::new(), &mut |path, schema| {
+    walk(&suite::schema(&suite::registry()), &mut Vec::new(), &mut |path, schema| {
         let (key, parents) = path.split_last().unwrap();
         // A store file chooses the names of its own settings, and `list stores NAME` prints that file.
         let is_of_a_store_file = parents.last() == Some(&"rules") && schema["description"] == "";
@@ -124,14 +124,14 @@ fn each_key_of_a_suite_is_explained() {
 
 #[test]
 fn each_setting_of_a_fault_a_workload_and_a_check_is_explained_in_its_section() {
-    let vocabulary = suite::vocabulary();
+    let registry = suite::registry();
     let (settings, checks) = (reference("fault-settings.md"), reference("checks.md"));
     let (of_faults, of_workloads) =
         (section(&settings, "## Shared settings"), section(&settings, "## Workloads"));
-    let faults = vocabulary.faults.iter().map(|fault| (&fault.entry, &settings, "##", of_faults));
+    let faults = registry.faults.iter().map(|fault| (&fault.entry, &settings, "##", of_faults));
     let workloads =
-        vocabulary.workloads.iter().map(|workload| (&workload.entry, &settings, "###", of_workloads));
-    let checks = vocabulary.checks.iter().map(|check| (&check.entry, &checks, "##", ""));
+        registry.workloads.iter().map(|workload| (&workload.entry, &settings, "###", of_workloads));
+    let checks = registry.checks.iter().map(|check| (&check.entry, &checks, "##", ""));
     for (entry, page, level, shared) in faults.chain(workloads).chain(checks) {
         let own = section(page, &format!("{level} {}", entry.name));
         for setting in entry.settings {
@@ -196,7 +196,7 @@ fn resolved(schema: &Value, definitions: &Value) -> Value {
 
 #[test]
 fn the_printed_schemas_are_small_and_lose_nothing() {
-    let suites = suite::schema(&suite::vocabulary());
+    let suites = suite::schema(&suite::registry());
     for (command, whole) in [(&["schema"][..], suites), (&["schema", "--store"], suite::store_schema())] {
         let text = finish(&mut raftcheck(command)).exits(0).stdout;
         assert!(text.len() < 500_000, "{command:?} prints {} bytes", text.len());

@@ -319,9 +319,9 @@ fn a_copy_of_a_cluster_has_the_new_files_of_its_layers_and_no_file_of_the_user()
     project.write("prod.env", "PASSWORD=x\n");
     let folder = project.place.path().canonicalize().unwrap();
     let store = suite::read_store("store.yaml", project.read("store.yaml").as_bytes(), &folder).unwrap();
-    let vocabulary = suite::with_store(suite::vocabulary(), "./store.yaml", store);
+    let registry = suite::with_store(suite::registry(), "./store.yaml", store);
     let text = project.read("s.yaml");
-    let suite = suite::read("s.yaml", text.as_bytes(), &[], &vocabulary).unwrap();
+    let suite = suite::read("s.yaml", text.as_bytes(), &[], &registry).unwrap();
     let copy = folder.join("copy");
     let run = |kind: fn(std::path::PathBuf) -> StartCopy| {
         let request = RunRequest::new(&suite, &text, "", 1);

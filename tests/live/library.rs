@@ -32,7 +32,7 @@ fn run(runner: &Runner, steps: &str, after_warm_up: &(dyn Fn() + Sync)) -> Judge
 
 fn attempt(runner: &Runner, steps: &str, after_warm_up: &(dyn Fn() + Sync)) -> Result<Judged, Failure> {
     let text = crate::runs::suite("", &[steps]);
-    let suite = suite::read("library.yaml", text.as_bytes(), &[], &suite::vocabulary());
+    let suite = suite::read("library.yaml", text.as_bytes(), &[], &suite::registry());
     let suite = suite.unwrap_or_else(|problems| panic!("{problems}"));
     let version = runner.probe(&suite, "library.yaml").unwrap();
     let request = RunRequest { version: &version, ..RunRequest::new(&suite, &text, "", 1) };

@@ -6,12 +6,12 @@ use std::path::PathBuf;
 use checker::properties::Harm;
 use serde::{Deserialize, Serialize};
 use suite::scenario::WorstCase;
-use suite::{Bilingual, Language, localized};
+use suite::{Bilingual, Language, NotTested, localized};
 use util::exit::Exit;
 
 use crate::isolation::IsolationReport;
 use crate::rows::Row;
-use judge::{NotTested, Recovery};
+use judge::Recovery;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

@@ -14,7 +14,7 @@ use runs::failover::{self, Cache};
 use runs::{RunRequest, Runner};
 use stores::isolation::{Level, TransactionOptions};
 use suite::scenario::{Case, ClusterSize, Fitted};
-use suite::{Bilingual, Language, Suite, localized};
+use suite::{Bilingual, Language, NotTested, Suite, localized};
 use util::exit::{Exit, Failure};
 
 use crate::NS_PER_MS;
@@ -25,8 +25,7 @@ use crate::observation::{Observation, lost_writes};
 use crate::rows::{self, Row};
 use crate::series::{self, Series};
 use crate::subject::{Identity, Subject};
-use crate::verdict::{self, Yardstick};
-use judge::NotTested;
+use crate::verdict::{self, Baseline};
 
 /// `--runs` counts the seed up by one, so the further runs of a row keep this distance.
 const SEED_DISTANCE: u64 = 1_000_003;
@@ -184,13 +183,13 @@ impl Examiner {
         };
         let seen = Observation::new(&judgement, fitted.failover_ns);
         answer.complaints = Some(seen.complaints.iter().map(|complaint| complaint.check.clone()).collect());
-        let yardstick = Yardstick {
+        let baseline = Baseline {
             situation: &fitted.situation,
             failover_ns: fitted.failover_ns,
             limit_ms: self.bench.subject.outage_limit_ms,
             control,
         };
-        verdict::decide(&mut answer, seen, yardstick);
+        verdict::decide(&mut answer, seen, baseline);
         // A violation stands even if the harness failed after it.
         if !has_own_violation(&answer, control)
             && let Some(failure) = judgement.judged.failure()

@@ -3,11 +3,9 @@
 //! Invariant: the recording process decides, with the checks that it makes before every run. So a row is left out only if its run
 //! would have been refused.
 
-use judge::NotTested;
-use rundir::Lack;
 use runs::Runner;
 use suite::scenario::Case;
-use suite::{Language, localized};
+use suite::{Lack, Language, NotTested, localized};
 use util::exit::{Exit, Failure};
 
 use crate::answer::Answer;

@@ -30,7 +30,6 @@ pub use calibration::{Calibration, Control, Failover};
 pub use examiner::Examiner;
 pub use host::HostCheck;
 pub use isolation::{IsolationReport, ProvenAnomaly, isolation_table};
-pub use judge::NotTested;
 pub use rows::{Row, rows};
 pub use subject::{DEFAULT_OUTAGE_LIMIT_MS, Identity, Subject};
 

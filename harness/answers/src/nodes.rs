@@ -2,9 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use judge::NotTested;
 use rundir::{Intervention, Nanos, OutageEnd, RunRecord};
-use suite::{Bilingual, localized};
+use suite::{Bilingual, NotTested, localized};
 
 use crate::NS_PER_MS;
 use crate::answer::{NodeReport, NodeReturn, Restart};

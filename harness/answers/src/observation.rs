@@ -14,7 +14,7 @@ use judge::{Check, Covered, Item, Judgement, NODES_STAY_UP, RECOVERS, Recovery, 
 use rundir::exits::ExitExcuse;
 use rundir::{Nanos, Phase, RunRecord, StepAction, StepRecord, StepStatus};
 use suite::scenario::{FAULT, HEALED, MAJORITY_ALONE, NO_EFFECT};
-use suite::{Bilingual, ProgressKind};
+use suite::{Bilingual, NotTested, ProgressKind};
 
 use crate::NS_PER_MS;
 use crate::answer::{KeyOutage, Messages, Numbers, Speed, Violation};
@@ -22,7 +22,6 @@ use crate::injected::{self, UnsyncedWrites};
 use crate::isolation::{IsolationReport, verdict_on_loss};
 use crate::nodes;
 use crate::service::{FaultTimes, ObservedOutage};
-use judge::NotTested;
 
 #[derive(Clone, Debug)]
 pub(crate) struct Observation {

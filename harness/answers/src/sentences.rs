@@ -5,7 +5,7 @@
 
 use report::terminal::shorten;
 use suite::scenario::WorstCase;
-use suite::{Language, localized};
+use suite::{Language, clause, localized};
 
 use crate::NS_PER_MS;
 use crate::answer::{
@@ -15,7 +15,7 @@ use crate::answer::{
 pub(crate) use crate::brief::duration;
 use crate::brief::{OUTAGE_MS_MIN, Tally, latency, rate};
 use crate::calibration::{Calibration, Failover};
-use judge::{Recovery, clause};
+use judge::Recovery;
 
 /// The most columns of a node's message. The page has all of it.
 const MESSAGE_COLUMNS_MAX: usize = 240;

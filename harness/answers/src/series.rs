@@ -8,7 +8,7 @@ use suite::scenario::Case;
 
 use crate::NS_PER_MS;
 use crate::answer::{Answer, AnswerVerdict, Data, RunResult, Service, Stall};
-use judge::NotTested;
+use suite::NotTested;
 
 /// A race is run this often.
 const RACE_RUNS: usize = 3;

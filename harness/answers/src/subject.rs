@@ -4,12 +4,11 @@ use runs::{Runner, StoreMatch};
 use serde::{Deserialize, Serialize};
 use stores::system::NodeId;
 use suite::scenario::{self, Case, Fitted, ScenarioSource, Unfit};
-use suite::{Replaced, Suite, Vocabulary};
+use suite::{NotTested, Registry, Replaced, Suite};
 use util::exit::Failure;
 use util::shell;
 
 use crate::rows::{self, Row};
-use judge::NotTested;
 
 /// The limit of an outage, unless the user sets one. It is five times the usual election timeout of one second.
 pub const DEFAULT_OUTAGE_LIMIT_MS: u64 = 5_000;
@@ -17,12 +16,12 @@ pub const DEFAULT_OUTAGE_LIMIT_MS: u64 = 5_000;
 /// A store to ask.
 #[derive(Clone)]
 pub struct Subject {
-    /// The store's name in `vocabulary`, as it stands after `--store`. `None` is the bundled node.
+    /// The store's name in `registry`, as it stands after `--store`. `None` is the bundled node.
     pub store: Option<String>,
-    pub vocabulary: Vocabulary,
+    pub registry: Registry,
     /// The arguments of `--set`.
     pub sets: Vec<String>,
-    /// The arguments of `--upgrade-from`, which `vocabulary` has already.
+    /// The arguments of `--upgrade-from`, which `registry` has already.
     pub upgrade_from: Vec<String>,
     /// `None` leaves the size to the store file.
     pub nodes: Option<u16>,
@@ -132,7 +131,7 @@ impl Subject {
             cell: &row.situation.cell,
             case,
         };
-        Ok(match scenario::fit(replaced, source, &self.sets, &self.vocabulary) {
+        Ok(match scenario::fit(replaced, source, &self.sets, &self.registry) {
             Ok(fitted) => Ok(fitted),
             Err(Unfit::Keys(keys)) => Err(NotTested::MissingKeys { keys }),
             Err(Unfit::Size(needs)) => Err(NotTested::ClusterSize { needs }),

@@ -6,14 +6,14 @@
 use checker::properties::Harm;
 use checker::properties::names::{LINEARIZABLE, READ_YOUR_WRITES, STALE_READ};
 use suite::scenario::{FaultModel, Majority, STILL_DOWN, Situation};
-use suite::{Bilingual, localized};
+use suite::{Bilingual, clause, localized};
 
 use crate::NS_PER_MS;
 use crate::answer::{Answer, AnswerVerdict, Data, Numbers, Service, Stall, Violation};
 use crate::calibration::Control;
 use crate::injected::UnsyncedWrites;
 use crate::observation::{Observation, ObservedViolation};
-use judge::{Covered, Recovery, clause};
+use judge::{Covered, Recovery};
 
 /// If reads are stale without a fault, a fault is to blame only for reads that are this many times as stale.
 const STALENESS_FACTOR: u64 = 3;
@@ -25,7 +25,7 @@ const FAILOVERS_OF_WAIT_MIN: u64 = 4;
 
 /// What an observation is compared with.
 #[derive(Clone, Copy)]
-pub(crate) struct Yardstick<'a> {
+pub(crate) struct Baseline<'a> {
     pub(crate) situation: &'a Situation,
     /// The failover time that the scenario was fitted to.
     pub(crate) failover_ns: u64,
@@ -34,13 +34,13 @@ pub(crate) struct Yardstick<'a> {
 }
 
 /// Fills in the verdict and everything that supports it.
-pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstick<'_>) {
-    attribute_violations(answer, &seen, yardstick);
-    let stall = stall(&seen, yardstick);
-    let needs_operator = needs_operator(&seen, yardstick.control);
-    let has_majority_stayed_down = has_majority_stayed_down(&seen, yardstick);
+pub(crate) fn decide(answer: &mut Answer, seen: Observation, baseline: Baseline<'_>) {
+    attribute_violations(answer, &seen, baseline);
+    let stall = stall(&seen, baseline);
+    let needs_operator = needs_operator(&seen, baseline.control);
+    let has_majority_stayed_down = has_majority_stayed_down(&seen, baseline);
     let data = data(answer, &seen);
-    let service = service(&seen, yardstick);
+    let service = service(&seen, baseline);
     let has_fault = seen.no_fault.is_none() && seen.missed_situation.is_none();
     let is_covered = seen.covered.is_ok();
     answer.verdict = if !answer.violations.is_empty() {
@@ -53,9 +53,9 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
     } else if seen.missed_situation.is_some() {
         answer.not_tested = seen.missed_situation;
         AnswerVerdict::NotTested
-    } else if may_freeze_decide(&seen, yardstick) {
+    } else if may_freeze_decide(&seen, baseline) {
         answer.not_tested =
-            Some(judge::NotTested::Undecided { why: judge::describe_freeze(seen.frozen_ms * NS_PER_MS) });
+            Some(suite::NotTested::Undecided { why: judge::describe_freeze(seen.frozen_ms * NS_PER_MS) });
         AnswerVerdict::NotTested
     } else {
         match seen.covered {
@@ -76,7 +76,7 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
         answer.data = data.filter(|_| is_covered && answer.numbers.is_some());
         return;
     }
-    let reports = yardstick.situation.reports.iter().filter(|(label, _)| seen.labels.contains(label));
+    let reports = baseline.situation.reports.iter().filter(|(label, _)| seen.labels.contains(label));
     for (_, report) in reports {
         answer.notes.push(report.sentence.clone());
         answer.brief_notes.extend(report.brief.clone());
@@ -97,7 +97,7 @@ pub(crate) fn decide(answer: &mut Answer, seen: Observation, yardstick: Yardstic
     answer.data = data;
     answer.service = seen.numbers.is_some().then_some(service);
     answer.numbers = seen.numbers;
-    if !yardstick.situation.is_without_fault {
+    if !baseline.situation.is_without_fault {
         answer.fault_evidence = seen.fault_evidence;
     }
     answer
@@ -166,10 +166,10 @@ fn complaint(violation: &Violation) -> Bilingual {
 }
 
 /// Sorts the violations into those that the fault has caused, and those that the store shows anyway.
-fn attribute_violations(answer: &mut Answer, seen: &Observation, yardstick: Yardstick<'_>) {
-    answer.without_fault.clone_from(&yardstick.control.violations);
+fn attribute_violations(answer: &mut Answer, seen: &Observation, baseline: Baseline<'_>) {
+    answer.without_fault.clone_from(&baseline.control.violations);
     let needs_no_fault =
-        |observed: &&ObservedViolation| observed.is_before_fault || yardstick.situation.is_without_fault;
+        |observed: &&ObservedViolation| observed.is_before_fault || baseline.situation.is_without_fault;
     for early in seen.violations.iter().filter(needs_no_fault) {
         if answer.without_fault.iter().all(|known| known.check != early.violation.check) {
             answer.without_fault.push(early.violation.clone());
@@ -178,7 +178,7 @@ fn attribute_violations(answer: &mut Answer, seen: &Observation, yardstick: Yard
     let is_staleness = |violation: &Violation| violation.harm().may_be_stale_read();
     let is_usually_stale =
         answer.without_fault.iter().any(is_staleness) || seen.stale_before_fault_ms.is_some();
-    let is_staler = is_staler_than_usual(seen, yardstick);
+    let is_staler = is_staler_than_usual(seen, baseline);
     for observed in &seen.violations {
         let violation = &observed.violation;
         if is_staleness(violation) && is_usually_stale {
@@ -189,7 +189,7 @@ fn attribute_violations(answer: &mut Answer, seen: &Observation, yardstick: Yard
             }
         } else if answer.without_fault.iter().any(|known| known.check == violation.check) {
             continue;
-        } else if observed.is_client_visible || yardstick.situation.fault_model == FaultModel::Inside {
+        } else if observed.is_client_visible || baseline.situation.fault_model == FaultModel::Inside {
             answer.violations.push(violation.clone());
         } else {
             // A node that was robbed of its data cannot help breaking the rules of Raft. Only harm to clients counts then.
@@ -221,9 +221,9 @@ fn rank(violation: &Violation) -> (u8, u8) {
     }
 }
 
-fn is_staler_than_usual(seen: &Observation, yardstick: Yardstick<'_>) -> bool {
-    let usual_ms = yardstick.control.oldest_stale_read_ms.max(seen.stale_before_fault_ms).unwrap_or(0);
-    let floor_ms = yardstick.failover_ns / NS_PER_MS * STALENESS_PERCENT_OF_FAILOVER / 100;
+fn is_staler_than_usual(seen: &Observation, baseline: Baseline<'_>) -> bool {
+    let usual_ms = baseline.control.oldest_stale_read_ms.max(seen.stale_before_fault_ms).unwrap_or(0);
+    let floor_ms = baseline.failover_ns / NS_PER_MS * STALENESS_PERCENT_OF_FAILOVER / 100;
     let oldest_ms = seen.numbers.as_ref().and_then(|numbers| numbers.oldest_stale_read_ms);
     oldest_ms.is_some_and(|oldest| oldest >= floor_ms.max(usual_ms * STALENESS_FACTOR))
 }
@@ -240,19 +240,19 @@ fn data(answer: &Answer, seen: &Observation) -> Option<Data> {
     harms().map(of_harm).max().or(seen.covered.is_ok().then_some(Data::Kept))
 }
 
-fn service(seen: &Observation, yardstick: Yardstick<'_>) -> Service {
-    let speeds = seen.speeds.filter(|_| yardstick.situation.is_about_slowness);
+fn service(seen: &Observation, baseline: Baseline<'_>) -> Service {
+    let speeds = seen.speeds.filter(|_| baseline.situation.is_about_slowness);
     Service {
         writes: seen.writes.map(|outage| outage.longest),
         reads: seen.reads.map(|outage| outage.longest),
-        limit_ms: yardstick.limit_ms,
+        limit_ms: baseline.limit_ms,
         before_fault: speeds.map(|[before, _]| before),
         during_fault: speeds.map(|[_, during]| during),
     }
 }
 
-fn stall(seen: &Observation, yardstick: Yardstick<'_>) -> Option<Stall> {
-    let Yardstick { situation, limit_ms, .. } = yardstick;
+fn stall(seen: &Observation, baseline: Baseline<'_>) -> Option<Stall> {
+    let Baseline { situation, limit_ms, .. } = baseline;
     let outages = || seen.writes.iter().chain(&seen.reads);
     let key_outage = seen.numbers.as_ref().and_then(|numbers| numbers.key_outage.as_ref());
     let failing = seen.numbers.as_ref().and_then(|numbers| numbers.failing_writes);
@@ -260,7 +260,7 @@ fn stall(seen: &Observation, yardstick: Yardstick<'_>) -> Option<Stall> {
     if outages().map(|outage| outage.after_fault_ms).chain(partial).any(|ms| ms > limit_ms) {
         return Some(Stall::SlowRecovery);
     }
-    if has_majority_stayed_down(seen, yardstick) {
+    if has_majority_stayed_down(seen, baseline) {
         return Some(Stall::DespiteMajority);
     }
     if situation.is_brief {
@@ -282,22 +282,22 @@ fn stall(seen: &Observation, yardstick: Yardstick<'_>) -> Option<Stall> {
 
 /// Whether a majority was back, and did not serve every key until the scenario started the other nodes. The clients must have seen that too,
 /// because the steps read only one key.
-fn has_majority_stayed_down(seen: &Observation, yardstick: Yardstick<'_>) -> bool {
-    let least_ms = FAILOVERS_OF_WAIT_MIN * (yardstick.failover_ns / NS_PER_MS);
+fn has_majority_stayed_down(seen: &Observation, baseline: Baseline<'_>) -> bool {
+    let least_ms = FAILOVERS_OF_WAIT_MIN * (baseline.failover_ns / NS_PER_MS);
     let is_all_down = seen.labels.iter().any(|label| label == STILL_DOWN)
         && seen.writes.iter().chain(&seen.reads).any(|outage| outage.after_fault_ms >= least_ms);
     is_all_down || seen.is_key_down_with_majority
 }
 
 /// Whether a freeze of the clients may make the difference between `safe` and `stalls`.
-fn may_freeze_decide(seen: &Observation, yardstick: Yardstick<'_>) -> bool {
-    let stalls_with = |limit_ms| stall(seen, Yardstick { limit_ms, ..yardstick }).is_some();
-    if stalls_with(yardstick.limit_ms.saturating_add(seen.frozen_ms)) {
+fn may_freeze_decide(seen: &Observation, baseline: Baseline<'_>) -> bool {
+    let stalls_with = |limit_ms| stall(seen, Baseline { limit_ms, ..baseline }).is_some();
+    if stalls_with(baseline.limit_ms.saturating_add(seen.frozen_ms)) {
         // A short outage is a stall if it lasts until the healing, and a freeze at that moment looks the same.
         let mut outages = seen.writes.iter().chain(&seen.reads);
         return seen.frozen_ms > 0 && outages.all(|outage| outage.longest.ms <= 2 * seen.frozen_ms);
     }
-    yardstick.limit_ms.checked_sub(seen.frozen_ms).is_none_or(stalls_with)
+    baseline.limit_ms.checked_sub(seen.frozen_ms).is_none_or(stalls_with)
 }
 
 /// A node that stops on a disk error needs no operator if a restart fixes it: stopping is the right reaction, and a supervisor restarts it.

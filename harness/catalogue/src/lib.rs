@@ -272,7 +272,7 @@ fn put(entries: &mut BTreeMap<String, CatalogueEntry>, entry: CatalogueEntry) ->
 
 fn runs(&EntryFile { id, name: file, text, .. }: &EntryFile) -> Result<CatalogueEntry, Failure> {
     let mut suite =
-        suite::read_file(file, text.as_bytes(), &[], &suite::vocabulary()).map_err(Failure::harness)?;
+        suite::read_file(file, text.as_bytes(), &[], &suite::registry()).map_err(Failure::harness)?;
     let Some(question) = suite.question.clone() else {
         return Err(Failure::harness(format!("{file} is a suite of the catalogue and has no `question`")));
     };

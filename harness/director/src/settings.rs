@@ -149,7 +149,7 @@ mod tests {
     use super::*;
 
     fn settings(source: &str) -> DirectorSettings {
-        let suite = suite::read("x.yaml", source.as_bytes(), &[], &suite::vocabulary());
+        let suite = suite::read("x.yaml", source.as_bytes(), &[], &suite::registry());
         let suite = suite.unwrap_or_else(|problems| panic!("{problems}"));
         DirectorSettings::new(&Plan::draw(suite, "raftcheck run x.yaml", &[], 1).expect("it can be drawn"))
     }

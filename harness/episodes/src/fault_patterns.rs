@@ -8,7 +8,7 @@ use nemesis::traits;
 use rand::RngExt;
 use rand::seq::IndexedRandom;
 use rand_chacha::ChaCha12Rng;
-use rundir::Lack;
+use suite::Lack;
 
 /// How many failover times a step of an episode waits for its moment. `replay` derives the failover time of a suite from this.
 pub const WITHIN_FAILOVERS: u64 = 3;
@@ -216,7 +216,7 @@ mod tests {
     fn a_fault_that_the_grammar_lacks_gets_steps_that_a_store_can_take() {
         let mut grammar = written_grammar();
         add_if_missing(&mut grammar, kind("starve"));
-        let subject = Subject::from_store("etcd", &[], &suite::vocabulary()).unwrap();
+        let subject = Subject::from_store("etcd", &[], &suite::registry()).unwrap();
         let mut random = ChaCha12Rng::seed_from_u64(1);
         for name in ["pattern", "fault"] {
             let (_, texts) = grammar.iter().find(|(known, _)| known == name).unwrap();

@@ -186,7 +186,7 @@ pub(super) fn obstacle_to_reuse(subject: &Subject) -> Option<&'static str> {
     } else if leaves_out("kill") || leaves_out("stop") {
         Some("that would stop all nodes, which --without leaves out")
     } else if system.speed > 1
-        && fault_patterns::faults_needing(rundir::Lack::Clocks).into_iter().any(leaves_out)
+        && fault_patterns::faults_needing(suite::Lack::Clocks).into_iter().any(leaves_out)
     {
         Some("after faster time the clocks would go back, which --without leaves out. Add --speed 1x")
     } else {
@@ -198,7 +198,7 @@ pub(super) fn obstacle_to_reuse(subject: &Subject) -> Option<&'static str> {
 pub fn can_be_continued(suite: &Suite, subject: &Subject) -> bool {
     let mut uses = suite.faults.iter().flat_map(FaultPlan::uses);
     let moves_clocks =
-        uses.any(|used| fault_patterns::is_needing(&used.fault, &used.settings, rundir::Lack::Clocks));
+        uses.any(|used| fault_patterns::is_needing(&used.fault, &used.settings, suite::Lack::Clocks));
     obstacle_to_reuse(subject).is_none() && suite.system.spares == 0 && !moves_clocks
 }
 
@@ -236,7 +236,7 @@ mod tests {
     const OPTIONS: &AuditOptions = &SearchOptions::TUNED.audit;
 
     fn subject(store: &str) -> Subject {
-        let subject = Subject::from_store(store, &[], &suite::vocabulary()).unwrap();
+        let subject = Subject::from_store(store, &[], &suite::registry()).unwrap();
         Subject { failover_ns: 500_000_000, fails_over: true, ..subject }
     }
 

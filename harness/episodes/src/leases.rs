@@ -77,7 +77,7 @@ mod tests {
     use crate::subject::Subject;
 
     fn lease_episodes(store: &str) -> Vec<episode::Episode> {
-        let subject = Subject::from_store(store, &[], &suite::vocabulary()).unwrap();
+        let subject = Subject::from_store(store, &[], &suite::registry()).unwrap();
         let subject = Subject { failover_ns: 1_000_000_000, ..subject };
         let draw = |seed| {
             let rounds = vec![Pair { situation: Situation::Other, fault: "pause".to_owned() }];

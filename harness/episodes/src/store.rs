@@ -3,39 +3,39 @@
 use std::path::{Path, PathBuf};
 
 use rundir::audit::START_FILES;
-use suite::{FaultStep, Problems, Suite, SystemUse, Vocabulary, write};
+use suite::{FaultStep, Problems, Registry, Suite, SystemUse, write};
 use util::exit::Failure;
 
 /// The time for each check of an episode. A history that needs longer is not worth the wait.
 const CHECK_NS: u64 = 5_000_000_000;
 
-/// A store, with the vocabulary for reading suites about it.
+/// A store, with the registry for reading suites about it.
 #[derive(Clone)]
 pub struct Store {
     /// The name of the store, or the absolute path of its file.
     pub word: String,
-    pub vocabulary: Vocabulary,
+    pub registry: Registry,
 }
 
 impl Store {
     pub fn new(system: &SystemUse) -> Self {
-        let (word, vocabulary) = system.word_and_vocabulary();
-        Self { word, vocabulary }
+        let (word, registry) = system.word_and_registry();
+        Self { word, registry }
     }
 
     /// Whether a store file describes it.
     pub fn has_file(&self) -> bool {
-        self.vocabulary.system(&self.word).is_some_and(|store| store.description.is_some())
+        self.registry.system(&self.word).is_some_and(|store| store.description.is_some())
     }
 
     /// Whether its client has the call of this name.
     pub(super) fn has_call(&self, call: &str) -> bool {
-        self.vocabulary.system(&self.word).is_some_and(|store| store.facts.ops.contains(&call))
+        self.registry.system(&self.word).is_some_and(|store| store.facts.ops.contains(&call))
     }
 
     /// Reads steps of faults for a system of this store, with commas between them.
     pub fn read_steps(&self, steps: &str, system: &SystemUse) -> Result<Vec<FaultStep>, Problems> {
-        suite::read_steps(steps, system, &self.word, &self.vocabulary)
+        suite::read_steps(steps, system, &self.word, &self.registry)
     }
 
     /// The suite of an episode as it is read back from its text, and that text.
@@ -53,7 +53,7 @@ impl Store {
 
     /// Reads a suite about this store. A warning is an error here: it says that a violation may be no bug of the store.
     pub fn read(&self, text: &str) -> Result<Suite, Problems> {
-        let mut file = suite::read_file("the drawn suite", text.as_bytes(), &[], &self.vocabulary)?;
+        let mut file = suite::read_file("the drawn suite", text.as_bytes(), &[], &self.registry)?;
         if let Some(warnings) = file.warnings {
             return Err(warnings);
         }
@@ -81,7 +81,7 @@ impl Store {
     /// Leaves out the checks of traces, logs and status.
     pub(super) fn keep_client_checks(&self, suite: &mut Suite) {
         suite.checks.retain(|used| {
-            self.vocabulary.check(&used.check).is_some_and(|check| {
+            self.registry.check(&used.check).is_some_and(|check| {
                 !matches!(check.evidence, suite::EvidenceSource::Trace(_) | suite::EvidenceSource::Reports(_))
             })
         });

@@ -168,7 +168,7 @@ mod tests {
 
     #[test]
     fn each_class_of_faults_each_moment_and_each_item_of_a_scope_has_its_translation() {
-        let subject = Subject::from_store("etcd-gateway", &[], &suite::vocabulary()).unwrap();
+        let subject = Subject::from_store("etcd-gateway", &[], &suite::registry()).unwrap();
         let scope = Scope::of(&subject, &Offer::new(&subject));
         let items = scope.gaps().into_iter().flat_map(|gap| gap.items);
         let phrases = items.filter(|(topic, _)| !matches!(topic, Topic::Faults | Topic::Workloads));

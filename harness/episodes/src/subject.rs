@@ -8,7 +8,7 @@ use events::EventKinds;
 use events::moment::Moment;
 use stores::search::{SearchProfile, Timers};
 use stores::system::StoreFacts;
-use suite::{CheckUse, Suite, Vocabulary};
+use suite::{CheckUse, Registry, Suite};
 use tempfile::TempDir;
 use util::exit::Failure;
 use util::suggest::one_of;
@@ -120,8 +120,8 @@ pub struct Subject {
 }
 
 impl Subject {
-    /// The store of this name in the vocabulary, with these `--set` arguments.
-    pub fn from_store(name: &str, sets: &[String], vocabulary: &Vocabulary) -> Result<Self, Failure> {
+    /// The store of this name in the registry, with these `--set` arguments.
+    pub fn from_store(name: &str, sets: &[String], registry: &Registry) -> Result<Self, Failure> {
         let mut bases = Vec::new();
         let mut problem = None;
         // The reader replaces each workload that the store cannot do by one that it can.
@@ -134,7 +134,7 @@ impl Subject {
                 "the suite of the hunt",
                 text.as_bytes(),
                 sets,
-                vocabulary,
+                registry,
             ) {
                 Ok((file, _)) => {
                     if !bases.contains(&file.suites[0]) {
@@ -226,7 +226,7 @@ impl Subject {
 
     /// The first workload of a suite with its calls: "register (read, write)".
     pub fn workload_of(&self, suite: &Suite) -> String {
-        let entry = self.store.vocabulary.workload(&suite.workload.kind);
+        let entry = self.store.registry.workload(&suite.workload.kind);
         let calls = entry.map(|entry| (entry.functions)(&suite.workload.settings)).unwrap_or_default();
         format!("{} ({})", suite.workload.kind, calls.join(", "))
     }
@@ -248,7 +248,7 @@ impl Subject {
     pub fn moments(&self) -> impl Iterator<Item = Moment> {
         let store = match self.faults {
             FaultSource::AsWritten => None,
-            _ => self.store.vocabulary.system(&self.store.word),
+            _ => self.store.registry.system(&self.store.word),
         };
         let can_see = if rundir::plan::shows_traffic(&self.suite().system) {
             Moment::is_visible
@@ -312,7 +312,7 @@ impl Subject {
 
     /// Lets each episode draw these settings of the store.
     pub fn vary(&mut self, names: &[String]) -> Result<(), Failure> {
-        let rules = self.store.vocabulary.system(&self.store.word).and_then(|store| store.rules.as_ref());
+        let rules = self.store.registry.system(&self.store.word).and_then(|store| store.rules.as_ref());
         let is_set =
             |name: &String| self.suite().system.rules.iter().any(|rules| rules.set.contains_key(name));
         let free: Vec<_> = rules
@@ -367,7 +367,7 @@ impl Subject {
     }
 
     pub fn has_failpoints(&self) -> bool {
-        self.store.vocabulary.system(&self.store.word).is_some_and(|store| !store.failpoints.is_empty())
+        self.store.registry.system(&self.store.word).is_some_and(|store| !store.failpoints.is_empty())
     }
 
     pub(super) fn set_size(&self, suite: &mut Suite, nodes: u16) {

@@ -16,7 +16,7 @@ use super::{episode, fault_patterns, profile};
 
 fn subject(store: &str, sets: &[&str]) -> Subject {
     let sets: Vec<String> = sets.iter().map(|set| (*set).to_owned()).collect();
-    Subject { failover_ns: 120_000_000, ..Subject::from_store(store, &sets, &suite::vocabulary()).unwrap() }
+    Subject { failover_ns: 120_000_000, ..Subject::from_store(store, &sets, &suite::registry()).unwrap() }
 }
 
 fn drawn_without(subject: &Subject, seed: u64, banned: &[&str]) -> Episode {
@@ -59,9 +59,9 @@ fn the_bundled_node_takes_every_step_of_the_grammar() {
 fn a_store_that_reports_only_its_leader_gets_late_messages_and_faults_at_votes() {
     let file = include_bytes!("../../../benches/raftkv-store-file.yaml");
     let description = suite::read_store_file("store.yaml", file, Path::new("/")).unwrap().description;
-    let vocabulary = suite::with_store(suite::vocabulary(), "store.yaml", description);
+    let registry = suite::with_store(suite::registry(), "store.yaml", description);
     let subject =
-        Subject { failover_ns: 200_000_000, ..Subject::from_store("store.yaml", &[], &vocabulary).unwrap() };
+        Subject { failover_ns: 200_000_000, ..Subject::from_store("store.yaml", &[], &registry).unwrap() };
     // Each pattern has several alternatives, so one draw of it may lack any given step.
     let texts: Vec<String> = (0..8 * fault_patterns::turns_of_a_round())
         .map(|seed| drawn_without(&subject, seed, &[]).text)
@@ -148,7 +148,7 @@ fn checks_that_count_majorities_are_left_out_under_other_rules() {
 
 #[test]
 fn episodes_of_every_store_read_back_from_their_text() {
-    for (position, system) in suite::vocabulary().systems.iter().enumerate() {
+    for (position, system) in suite::registry().systems.iter().enumerate() {
         let subject = subject(system.entry.name, &[]);
         for seed in testkit::seeds(testkit::rounds(20)) {
             let drawn = drawn_without(&subject, seed, &["clock"]);
@@ -198,8 +198,8 @@ fn of_store_file(keys: &str) -> Subject {
          client: {{ port: 1, read: {{ get: '/{{key}}' }}, write: {{ put: '/{{key}}', body: '{{value}}' }} }}\n"
     );
     let description = suite::read_store("kv.yaml", file.as_bytes(), Path::new("/")).unwrap();
-    let vocabulary = suite::with_store(suite::vocabulary(), "kv.yaml", description);
-    let subject = Subject::from_store("kv.yaml", &[], &vocabulary).unwrap();
+    let registry = suite::with_store(suite::registry(), "kv.yaml", description);
+    let subject = Subject::from_store("kv.yaml", &[], &registry).unwrap();
     Subject { failover_ns: 200_000_000, fails_over: true, ..subject }
 }
 

@@ -298,10 +298,7 @@ mod tests {
     use crate::value_sizes::ValueRange;
 
     fn subject(store: &str) -> Subject {
-        Subject {
-            failover_ns: 1_000_000_000,
-            ..Subject::from_store(store, &[], &suite::vocabulary()).unwrap()
-        }
+        Subject { failover_ns: 1_000_000_000, ..Subject::from_store(store, &[], &suite::registry()).unwrap() }
     }
 
     #[test]

@@ -16,7 +16,7 @@ impl Subject {
                 "--upgrade-from is for a store. A suite has its own `programs`, and the fault `upgrade`",
             ));
         }
-        self.store.vocabulary.upgrade_from(&self.store.word, arguments).map_err(Failure::usage)?;
+        self.store.registry.upgrade_from(&self.store.word, arguments).map_err(Failure::usage)?;
         let old = self.old_version().cloned();
         let old =
             old.ok_or_else(|| Failure::usage("--upgrade-from names the version that the store has anyway"))?;
@@ -33,7 +33,7 @@ impl Subject {
 
     /// The version from which episodes upgrade the store.
     pub fn old_version(&self) -> Option<&Version> {
-        let old = self.store.vocabulary.system(&self.store.word)?.old_version.as_ref()?;
+        let old = self.store.registry.system(&self.store.word)?.old_version.as_ref()?;
         (self.faults == FaultSource::Patterns && !self.suite().system.is_own_version(old)).then_some(old)
     }
 
@@ -65,7 +65,7 @@ mod tests {
 
     #[test]
     fn an_old_node_gets_two_chances_to_succeed_a_new_leader() {
-        let etcd = Subject::from_store("etcd-gateway", &[], &suite::vocabulary()).unwrap();
+        let etcd = Subject::from_store("etcd-gateway", &[], &suite::registry()).unwrap();
         let mut etcd = Subject { failover_ns: 1_000_000_000, fails_over: true, ..etcd };
         etcd.fix_nodes(5);
         etcd.upgrade_from(&["pre-vote=false".to_owned()]).unwrap();

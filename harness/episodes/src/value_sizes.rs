@@ -266,9 +266,9 @@ mod tests {
 
     #[test]
     fn the_probe_fits_every_store_with_registers() {
-        let vocabulary = suite::vocabulary();
-        for system in &vocabulary.systems {
-            let subject = Subject::from_store(system.entry.name, &[], &vocabulary).unwrap();
+        let registry = suite::registry();
+        for system in &registry.systems {
+            let subject = Subject::from_store(system.entry.name, &[], &registry).unwrap();
             if subject.bases.iter().any(takes_sizes) {
                 subject.probe_suite(&PROBED_BYTES).unwrap_or_else(|failure| panic!("{}", failure.message));
             }
@@ -277,7 +277,7 @@ mod tests {
 
     #[test]
     fn some_episodes_get_sizes_and_the_largest_run_in_real_time() {
-        let mut subject = Subject::from_store("nats", &[], &suite::vocabulary()).unwrap();
+        let mut subject = Subject::from_store("nats", &[], &suite::registry()).unwrap();
         subject.failover_ns = 2_000_000_000;
         subject.value_range = ValueRange { largest_bytes: 1023 * KIB, has_empty: true };
         subject.set_speed(5);

@@ -150,7 +150,7 @@ fn a_frequent_finding_is_avoided_most_of_the_time_and_a_rare_one_seldom() {
 fn subject() -> Subject {
     Subject {
         failover_ns: 1_000_000_000,
-        ..Subject::from_store("etcd-gateway", &[], &suite::vocabulary()).unwrap()
+        ..Subject::from_store("etcd-gateway", &[], &suite::registry()).unwrap()
     }
 }
 

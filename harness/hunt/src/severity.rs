@@ -59,7 +59,7 @@ mod tests {
 
     #[test]
     fn only_checks_of_internal_events_are_broken_rules() {
-        for check in suite::vocabulary().checks {
+        for check in suite::registry().checks {
             let is_internal = matches!(check.evidence, EvidenceSource::Trace(_) | EvidenceSource::Reports(_));
             let severity = if is_internal { Severity::BrokenRule } else { Severity::WrongAnswer };
             assert_eq!(Severity::of(harm_of(check.entry.name)), severity, "{}", check.entry.name);

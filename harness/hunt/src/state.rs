@@ -8,10 +8,9 @@ use episodes::grown::Reuse;
 use episodes::subject::{FaultSource, Subject};
 use episodes::{calibration, fault_patterns};
 use judge::Judged;
-use rundir::Lack;
 use runs::run_pool;
 use runs::workers::Run;
-use suite::{FaultPlan, Suite};
+use suite::{FaultPlan, Lack, Suite};
 use util::exit::{Exit, Failure};
 use util::files::shown;
 
@@ -221,7 +220,7 @@ mod tests {
     use super::*;
 
     fn etcd() -> Subject {
-        Subject::from_store("etcd", &[], &suite::vocabulary()).unwrap()
+        Subject::from_store("etcd", &[], &suite::registry()).unwrap()
     }
 
     /// The state after two episodes with these steps were refused. The message names what is not lacking.

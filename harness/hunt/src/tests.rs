@@ -16,7 +16,7 @@ use super::true_speed::TrueSpeed;
 use crate::text::Detail;
 
 fn etcd() -> Subject {
-    Subject::from_store("etcd", &[], &suite::vocabulary()).unwrap()
+    Subject::from_store("etcd", &[], &suite::registry()).unwrap()
 }
 
 #[test]

@@ -52,7 +52,7 @@ mod tests {
 
     fn suite() -> Suite {
         let text = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register }\nduration: 1s\n";
-        suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap()
+        suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap()
     }
 
     fn violated(name: &str) -> Check {
@@ -116,7 +116,7 @@ mod tests {
     #[test]
     fn the_manual_has_each_check_in_the_row_of_its_harm() {
         let page = include_str!("../../../docs/reference/results.md");
-        let of_suites = suite::vocabulary().checks.into_iter().map(|check| check.entry.name);
+        let of_suites = suite::registry().checks.into_iter().map(|check| check.entry.name);
         let others = [
             AUDIT,
             RECOVERS,

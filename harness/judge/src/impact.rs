@@ -133,7 +133,7 @@ mod tests {
         let run = RecordedRun { history: recorder.finish(), record, ..RecordedRun::default() };
         let text =
             "version: 1\nname: s\nsystem: { use: raftkv }\nworkload: { kind: register }\nduration: 9s\n";
-        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap();
         let counts = [run.anomalies(&suite), run.anomalies_of_acknowledged(&suite)];
         assert_eq!(counts.map(|found| found.unwrap().lost_updates), [2, 1]);
     }

@@ -111,7 +111,7 @@ mod tests {
     /// Whether a suite with this ending goes as expected when it finds these violations.
     fn fine(expect_and_checks: &str, found: &[&str]) -> bool {
         let text = format!("{HEAD}{expect_and_checks}\n");
-        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary())
+        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::registry())
             .unwrap_or_else(|problems| panic!("{problems}"));
         let check = |used: &CheckUse| {
             let summary = String::new();

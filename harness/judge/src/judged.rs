@@ -58,7 +58,7 @@ pub struct Judged {
     pub unavailable: Option<String>,
     /// The kind of that requirement.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub lack: Option<rundir::Lack>,
+    pub lack: Option<suite::Lack>,
     /// Which step of the scenario was missed and why, followed by one line with the last view of each node.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub missed: Option<String>,

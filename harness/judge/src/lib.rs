@@ -75,8 +75,7 @@ pub use claims::{CONTROL, ControlRun};
 pub use evidence::{FaultsRecord, RecordedRun, history_of, traces_again};
 pub use exceptions::{ExceptionKind, Exceptions, LoggedException};
 pub use exercised::{
-    CallSuccess, ClientAnswers, Covered, Exercised, FailingCalls, Item, NotTested, Omission, Required,
-    Skipped, clause,
+    CallSuccess, ClientAnswers, Covered, Exercised, FailingCalls, Item, Omission, Required, Skipped,
 };
 use exercised::{unchecked, vacuity};
 use expectation::{Interrupted, RunContext};
@@ -96,9 +95,9 @@ pub use restores::Restores;
 pub use rule::{RuleOutcome, RuleVerdict};
 use rundir::layout::RunDir;
 use rundir::plan::Plan;
-use rundir::{EndRecord, Lack, StepFailure};
+use rundir::{EndRecord, StepFailure};
 pub use suite::AUDIT;
-use suite::{Claim, ClaimedEvent, Expect, Suite, When};
+use suite::{Claim, ClaimedEvent, Expect, Lack, Suite, When};
 use util::exit::Exit;
 pub use versions::versions_of_nodes;
 

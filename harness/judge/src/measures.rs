@@ -298,7 +298,7 @@ mod tests {
     fn a_freeze_leaves_a_latency_undecided_although_another_threshold_was_dropped() {
         let text = "version: 1\nname: s\nsystem: { use: raftkv }\nworkload: { kind: register }\nduration: 10s\n\
                     faults: { every: 2s, mix: [kill] }\nthresholds: { faults_installed: [count>=1], latency: [max<1ms] }\n";
-        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap();
         let mut record = RunRecord::empty();
         record.phases = vec![PhaseRecord { phase: Phase::Faults, at: 0, events: 0 }];
         record.freezes.push(GAP..9 * GAP);

@@ -117,7 +117,7 @@ mod tests {
     /// The checks that stay, and the number of omissions.
     fn kept(demands: Demands, linearizable: Verdict, mutual_exclusion: Verdict) -> (Vec<String>, usize) {
         let text = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register, also: [lock] }\nduration: 9s\n";
-        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap();
         let plan = Plan { demands, ..Plan::draw(suite, "raftcheck run s.yaml", &[], 1).unwrap() };
         let verdicts = [("linearizable", linearizable), ("mutual-exclusion", mutual_exclusion)];
         let mut checks =

@@ -8,10 +8,10 @@ use checker::verdict::{Evidence, Verdict};
 use rundir::{PointName, RunRecord, Stage, StepRecord, StepStatus};
 use script::rule::{REACHED, Rule};
 use serde::{Deserialize, Serialize};
-use suite::Suite;
+use suite::{Suite, clause};
 use util::exit::Exit;
 
-use crate::{Check, Item, Judged, RecordedRun, clause};
+use crate::{Check, Item, Judged, RecordedRun};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RuleVerdict {

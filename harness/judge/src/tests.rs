@@ -14,7 +14,7 @@ const SUITE: &str = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nwor
                      checks: [linearizable, lost-commits, vote-once]\nthresholds: { ops_ok: [count>=1] }\nexpect: safe\n";
 
 pub(super) fn plan() -> Plan {
-    let suite = suite::read("s.yaml", SUITE.as_bytes(), &[], &suite::vocabulary());
+    let suite = suite::read("s.yaml", SUITE.as_bytes(), &[], &suite::registry());
     Plan::draw(suite.unwrap(), "raftcheck run s.yaml", &[], 1).unwrap()
 }
 
@@ -186,7 +186,7 @@ fn a_threshold_is_undecided_if_a_freeze_could_put_it_on_either_side() {
     let recorded = RecordedRun { record: Some(record), ..Default::default() };
     let is_undecided = |thresholds: &str, unread: Option<&str>| {
         let text = SUITE.replace("ops_ok: [count>=1]", thresholds);
-        let mut suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        let mut suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap();
         // An empty history would miss the default thresholds.
         suite.thresholds.retain(|threshold| thresholds.contains(&threshold.measure));
         let judged = measures::thresholds(&suite, &recorded);

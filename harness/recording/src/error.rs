@@ -5,7 +5,8 @@ use std::{fmt, io};
 use cluster::cluster::StartError;
 use cluster::control::ControlError;
 use nemesis::nemesis::NemesisError;
-use rundir::{Lack, RunEvent};
+use rundir::RunEvent;
+use suite::Lack;
 
 /// No kind is a verdict on the store.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,7 +2,8 @@
 
 use cluster::cluster::{Cluster, CrashPoints};
 use rundir::plan::Plan;
-use rundir::{CrashPointHitRecord, Lack, PointRecord, RunRecord};
+use rundir::{CrashPointHitRecord, PointRecord, RunRecord};
+use suite::Lack;
 
 use super::clock::RunClock;
 use super::error::{RecordingError, Result};

@@ -5,8 +5,9 @@
 use std::collections::BTreeSet;
 
 use checker::history::visible;
-use judge::{Judged, RuleOutcome, RuleVerdict, clause};
+use judge::{Judged, RuleOutcome, RuleVerdict};
 use serde::{Deserialize, Serialize};
+use suite::clause;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]

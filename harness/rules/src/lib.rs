@@ -19,7 +19,7 @@ pub use file::RuleFile;
 pub use habits::Habits;
 use judge::{RuleOutcome, RuleVerdict};
 use stores::system::StoreFacts;
-use suite::{Problems, Replaced, Suite, Vocabulary};
+use suite::{Problems, Registry, Replaced, Suite};
 use yaml::tree::{MapEntry, YamlNode};
 
 /// The name of the suite. Each rule is a cell of it.
@@ -43,7 +43,7 @@ pub struct Checklist {
     pub store: Option<String>,
     pub sets: Vec<String>,
     /// It has that store.
-    pub vocabulary: Vocabulary,
+    pub registry: Registry,
     /// The value of `--nodes`. A larger number leaves the scenarios their three nodes.
     pub nodes: Option<u16>,
 }
@@ -82,7 +82,7 @@ impl Checklist {
     /// The habits that the store file shows. The others are those of Raft as in the paper, until a run has measured them.
     pub fn assumed_habits(&self) -> Result<Habits, Unfit> {
         let plain = format!("version: 1\nname: {NAME}\nsystem: {{ use: raftkv }}\nsteps: [wait: 1ms]\n");
-        let facts = self.vocabulary.system(self.word()).map(|store| &store.facts);
+        let facts = self.registry.system(self.word()).map(|store| &store.facts);
         if let Some(why) = facts.and_then(|facts| self.obstacle(facts)) {
             return Err(Unfit::Lacks(why.to_owned()));
         }
@@ -143,7 +143,7 @@ impl Checklist {
     fn read(&self, file: &str, text: &str, generated: Option<&YamlNode>) -> Result<Suite, Unfit> {
         let replaced = Replaced { store: self.store.as_deref(), nodes: Some(NODES), ..Replaced::default() };
         let read =
-            suite::read_generated(replaced, file, text.as_bytes(), &self.sets, &self.vocabulary, generated);
+            suite::read_generated(replaced, file, text.as_bytes(), &self.sets, &self.registry, generated);
         read.map(|(mut file, _)| file.suites.swap_remove(0)).map_err(|problems| {
             match suite::scenario::Unfit::of(problems) {
                 suite::scenario::Unfit::Invalid(problems) => Unfit::Invalid(problems),

@@ -14,12 +14,12 @@ client: { port: 8000, read: { get: '/{key}', missing: 404 }, write: { put: '/{ke
 fn checklist(store: &str) -> Checklist {
     let file = suite::read_store_file("kv.yaml", store.as_bytes(), Path::new("/"))
         .unwrap_or_else(|problems| panic!("{problems}"));
-    let vocabulary = suite::with_store(suite::vocabulary(), "kv.yaml", file.description);
+    let registry = suite::with_store(suite::registry(), "kv.yaml", file.description);
     Checklist {
         files: vec![RuleFile::built_in()],
         store: Some("kv.yaml".to_owned()),
         sets: Vec::new(),
-        vocabulary,
+        registry,
         nodes: None,
     }
 }
@@ -63,7 +63,7 @@ fn the_text_of_a_scenario_stands_alone_with_the_measured_times() {
     let mut habits = checklist.assumed_habits().unwrap();
     habits.set_failover(10_000_000_000);
     let Scenario { suite, text, .. } = checklist.scenario("vote", &habits).unwrap();
-    let again = suite::read("suite.yaml", text.as_bytes(), &[], &checklist.vocabulary).unwrap();
+    let again = suite::read("suite.yaml", text.as_bytes(), &[], &checklist.registry).unwrap();
     assert_eq!((again.title(), &again.script), ("rules/vote".to_owned(), &suite.script));
     assert_eq!(again.script.unwrap().op_timeout_ns, 14_000_000_000);
 }

@@ -46,7 +46,7 @@ pub use recovery::{
     Absence, Intervention, NodeRepairRecord, NodeRestart, NodeReturn, Outage, OutageEnd, ServingCount,
     Silence, SilentNode,
 };
-pub use run_event::{CallCounts, Lack, Phase, RunEvent};
+pub use run_event::{CallCounts, Phase, RunEvent};
 use serde::{Deserialize, Serialize};
 pub use stores::repair::RepairCause;
 use stores::system::NodeId;

@@ -481,7 +481,7 @@ mod tests {
     const SECOND: u64 = 1_000_000_000;
 
     fn suite(text: &str) -> Suite {
-        suite::read("x.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap()
+        suite::read("x.yaml", text.as_bytes(), &[], &suite::registry()).unwrap()
     }
 
     #[test]

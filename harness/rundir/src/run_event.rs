@@ -4,6 +4,7 @@
 //! and hands them to whatever shows them. A reporter sees nothing else of a run until the run directory is judged.
 
 use serde::{Deserialize, Serialize};
+use suite::Lack;
 
 /// The stages of a run, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -52,27 +53,6 @@ pub struct CallCounts {
     pub failed: u64,
     /// Of unknown outcome.
     pub unknown: u64,
-}
-
-/// What a host lacks for a run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Lack {
-    /// The namespaces of the sandbox.
-    Sandbox,
-    /// Disks that can fail.
-    Disks,
-    /// A clock for each node.
-    Clocks,
-    /// Timers of the store that follow such a clock.
-    Timers,
-    /// The kind of network that the suite asks for.
-    Network,
-    /// Enough open files.
-    Descriptors,
-    /// Something that only a later release knows.
-    #[serde(other)]
-    Other,
 }
 
 /// One thing that happened in a run. Times are nanoseconds since the start of the run.

@@ -6,7 +6,7 @@
 //! ```no_run
 //! # fn main() -> Result<(), Box<dyn std::error::Error>> {
 //! let text = std::fs::read_to_string("suites/partition.yaml")?;
-//! let suite = suite::read("partition.yaml", text.as_bytes(), &[], &suite::vocabulary()).map_err(|problems| problems.to_string())?;
+//! let suite = suite::read("partition.yaml", text.as_bytes(), &[], &suite::registry()).map_err(|problems| problems.to_string())?;
 //! let runner = runs::Runner::new("/usr/local/bin/raftcheck");
 //! let version = runner.probe(&suite, "partition.yaml")?;
 //! let request = runs::RunRequest { version: &version, ..runs::RunRequest::new(&suite, &text, "", 1) };
@@ -45,13 +45,12 @@ pub use leftovers::free_zeros;
 use parking_lot::Mutex;
 use report::Reporter;
 pub use resolved::{FILE as RESOLVED, is_unchanged as is_resolved_unchanged};
-use rundir::Lack;
 use rundir::layout::RunDir;
 use rundir::plan::{self, Demands, Packets, Plan};
 use session::Session;
 pub use session::{After, Guests};
 pub use store_match::StoreMatch;
-use suite::Suite;
+use suite::{Lack, Suite};
 pub use supervision::{Control, Supervision};
 use util::exit::{Exit, Failure};
 

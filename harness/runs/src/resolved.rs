@@ -141,7 +141,7 @@ mod tests {
     use super::*;
 
     fn suite(text: &str) -> Suite {
-        suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap()
+        suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap()
     }
 
     fn resolved(suite: &Suite) -> String {

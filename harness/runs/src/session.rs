@@ -271,7 +271,7 @@ impl Session<'_> {
 /// Starts a cluster of this store in a temporary folder, and stops it when it is ready. Returns what it has loaded.
 pub(super) fn watch_a_start(runner: &Runner, system: &SystemUse) -> io::Result<Loads> {
     const TEXT: &str = "version: 1\nname: start\nsystem: { use: raftkv }\nworkload: { kind: register, clients: 1 }\nduration: 1s\n";
-    let usual = suite::read("start.yaml", TEXT.as_bytes(), &[], &suite::vocabulary());
+    let usual = suite::read("start.yaml", TEXT.as_bytes(), &[], &suite::registry());
     let usual = usual.map_err(|problems| io::Error::other(problems.to_string()))?;
     let system = SystemUse {
         system: system.system.clone(),

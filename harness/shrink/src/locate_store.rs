@@ -40,7 +40,7 @@ impl Recorded {
             let store = given.unwrap_or_else(|| Store::new(system));
             let suite = Suite { faults: None, ..self.plan.suite.clone() };
             let text = Draft::new(suite, &self.text)?.text(&store.word);
-            let read = suite::read("the suite of the run", text.as_bytes(), sets, &store.vocabulary);
+            let read = suite::read("the suite of the run", text.as_bytes(), sets, &store.registry);
             let read = read.map_err(|why| Failure::usage(why.message()))?;
             self.plan.suite.system = read.system;
         }

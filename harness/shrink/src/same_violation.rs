@@ -80,7 +80,7 @@ impl<'a> SameViolation<'a> {
 impl Sought for SameViolation<'_> {
     fn job(&self, draft: &Draft, purpose: Purpose) -> Result<Job, Failure> {
         let text = draft.text(&self.store.word);
-        let read = suite::read("the smaller suite", text.as_bytes(), &[], &self.store.vocabulary);
+        let read = suite::read("the smaller suite", text.as_bytes(), &[], &self.store.registry);
         let mut suite = read.map_err(|why| Failure::harness(why.message()))?;
         suite.checks.iter_mut().for_each(|check| check.timeout_ns = check.timeout_ns.min(CHECK_NS));
         let has_kills = faults::uses(&suite).any(|used| kills::is_kill(&used.fault));

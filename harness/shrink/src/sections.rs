@@ -53,7 +53,7 @@ mod tests {
         let text = "version: 1\nname: x\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register, also: [lock] }\nduration: 9s\n\
             faults: { steps: [wait: write, wait: leader, kill: { target: actor, for: 1s }, wait: write, wait: 1s,\n\
               wait: write, wait: leader, pause: { target: actor, for: 1s }, wait: write, wait: leader] }\n";
-        let suite = suite::read("x.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        let suite = suite::read("x.yaml", text.as_bytes(), &[], &suite::registry()).unwrap();
         let shape = |(_, suite): Change| {
             let parts = suite.workload.kinds().chain(faults::uses(&suite).map(|used| used.fault.as_str()));
             Vec::from_iter(parts).join(" ")
@@ -67,7 +67,7 @@ mod tests {
         let text = "version: 1\nname: x\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register }\nduration: 9s\n\
             faults: { steps: [wait: write, wait: leader, crash-at: { point: sync log, how: hold }, wait: 1s,\n\
               wait: write, wait: leader, pause: { target: actor, for: 1s }, wait: 1s] }\n";
-        let suite = suite::read("x.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        let suite = suite::read("x.yaml", text.as_bytes(), &[], &suite::registry()).unwrap();
         let first =
             |suspect| faults::uses(&alone(&suite, None, Some(suspect))[0].1).next().unwrap().fault.clone();
         assert_eq!(["sync log", "sync db"].map(first), ["crash-at", "pause"]);

@@ -98,7 +98,7 @@ mod tests {
             "version: 1\nname: s\nsystem: {{ use: raftkv, nodes: 3 }}\nworkload: {{ kind: register }}\nduration: 9s\n\
              faults: {{ steps: [{steps}, wait: 1s, kill: {{ target: n1 }}] }}\n"
         );
-        suite::read_file("s", text.as_bytes(), &[], &suite::vocabulary()).unwrap().suites.remove(0)
+        suite::read_file("s", text.as_bytes(), &[], &suite::registry()).unwrap().suites.remove(0)
     }
 
     #[test]

@@ -56,7 +56,7 @@ mod tests {
             let text = format!(
                 "version: 1\nname: s\nsystem: {{ use: raftkv }}\nworkload: {{ kind: register }}\nduration: 1s\naudit: {audit}\n"
             );
-            suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap()
+            suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap()
         };
 
         let mut grown = suite("{ from: x }");

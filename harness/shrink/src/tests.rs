@@ -77,7 +77,7 @@ impl Listener for () {
 }
 
 fn read(text: &str) -> Suite {
-    suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary())
+    suite::read("s.yaml", text.as_bytes(), &[], &suite::registry())
         .unwrap_or_else(|why| panic!("{why}\n{text}"))
 }
 
@@ -272,7 +272,7 @@ fn a_fault_is_needed_only_if_the_numbers_say_so() {
 
 #[test]
 fn the_scenarios_of_the_catalogue_read_back_from_their_drafts() {
-    let vocabulary = suite::vocabulary();
+    let registry = suite::registry();
     let mut seen = 0;
     let folder = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../../suites/questions")).unwrap();
     let mut files =
@@ -281,11 +281,11 @@ fn the_scenarios_of_the_catalogue_read_back_from_their_drafts() {
     let stride = testkit::quick_or_full(16, 1);
     for file in files.into_iter().step_by(stride) {
         let text = std::fs::read_to_string(&file).unwrap();
-        let cells = suite::read_file("", text.as_bytes(), &[], &vocabulary).unwrap().suites;
+        let cells = suite::read_file("", text.as_bytes(), &[], &registry).unwrap().suites;
         for mut cell in cells.into_iter().filter(|cell| cell.script.is_some()) {
             cell.expect = suite::Expect::Safe;
             let written = Draft::new(cell.clone(), &text).unwrap().text(&cell.system.system);
-            let again = suite::read("", written.as_bytes(), &[], &vocabulary);
+            let again = suite::read("", written.as_bytes(), &[], &registry);
             let mut again = again.unwrap_or_else(|why| panic!("{}: {why}", file.display()));
             for script in [&mut cell, &mut again].into_iter().filter_map(|suite| suite.script.as_mut()) {
                 script.walk_mut(&mut |step| (step.line, step.text) = (0, String::new()));
@@ -304,7 +304,7 @@ fn the_scenarios_of_the_catalogue_read_back_from_their_drafts() {
 fn the_run_of_a_portable_scenario_is_refused_for_what_it_is() {
     let text = include_str!("../../../suites/black-box/one-of-three-down.yaml");
     let (mut file, _) =
-        suite::read_file_for(Default::default(), "", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        suite::read_file_for(Default::default(), "", text.as_bytes(), &[], &suite::registry()).unwrap();
     let refusal = Draft::new(file.suites.remove(0), text).unwrap_err();
     assert!(refusal.exit == Exit::Usage && refusal.message.contains("a portable scenario"), "{refusal:?}");
 }

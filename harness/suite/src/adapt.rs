@@ -10,7 +10,7 @@ use vocabulary::sql;
 
 use crate::decode::{self, SystemSection};
 use crate::diagnostics::{Diagnostics, SourceSpan};
-use crate::entries::{SystemEntry, Vocabulary, WorkloadEntry};
+use crate::entries::{Registry, SystemEntry, WorkloadEntry};
 use crate::model::WHEN;
 use crate::tree::{self, MapEntry, Quoting, YamlNode, YamlScalar, YamlValue};
 use crate::{scalars, settings};
@@ -36,7 +36,7 @@ pub(crate) fn adapt(
     root: &mut YamlNode,
     store: &SystemEntry,
     kind: Option<&str>,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
 ) -> Vec<String> {
     let mut notes = Vec::new();
     let name = store.file.as_deref().unwrap_or(store.entry.name);
@@ -57,12 +57,12 @@ pub(crate) fn adapt(
         );
     }
     if let Some(workload) = suite.iter_mut().find(|entry| entry.key == "workload") {
-        calls(&mut workload.value, store, kind, vocabulary, &workload.key_place, &mut notes);
+        calls(&mut workload.value, store, kind, registry, &workload.key_place, &mut notes);
         notes.extend(drop_pause(&mut workload.value, store));
         keep_limits(&mut workload.value, store, &workload.key_place, &mut notes);
     }
     notes.extend(store.facts.node_names.clone());
-    faults(suite, store, vocabulary, &mut notes);
+    faults(suite, store, registry, &mut notes);
     notes.dedup();
     notes
 }
@@ -179,7 +179,7 @@ fn translate_rules(fault: &mut YamlNode, store: &SystemEntry, notes: &mut Vec<St
 }
 
 /// Gives the system of a suite `nodes` nodes. A cell that has its own number keeps it.
-pub(crate) fn resize(root: &mut YamlNode, nodes: u16, vocabulary: &Vocabulary, notes: &mut Vec<String>) {
+pub(crate) fn resize(root: &mut YamlNode, nodes: u16, registry: &Registry, notes: &mut Vec<String>) {
     let own = own_size(root).unwrap_or(decode::NODES);
     resize_quorums(root, own, nodes, notes);
     for (key, word, needed) in NEEDS_NODES {
@@ -189,7 +189,7 @@ pub(crate) fn resize(root: &mut YamlNode, nodes: u16, vocabulary: &Vocabulary, n
     }
     if nodes < own {
         retarget_last_node(root, own, nodes, notes);
-        drop_faults_of_larger_clusters(root, own, nodes, vocabulary, notes);
+        drop_faults_of_larger_clusters(root, own, nodes, registry, notes);
     }
     if let YamlValue::Map(suite) = &mut root.value
         && let Some(system) = suite.iter_mut().find(|entry| entry.key == "system")
@@ -246,13 +246,13 @@ fn drop_faults_of_larger_clusters(
     root: &mut YamlNode,
     own: u16,
     nodes: u16,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     notes: &mut Vec<String>,
 ) {
     let why_too_small = |fault: &YamlNode| {
         // A fault that names a node which is not there is a mistake, and the suite reader reports it.
-        let used = decode::fault(fault, &SystemSection::default(), vocabulary, &mut Diagnostics::default())?;
-        let kind = vocabulary.fault(&used.fault)?;
+        let used = decode::fault(fault, &SystemSection::default(), registry, &mut Diagnostics::default())?;
+        let kind = registry.fault(&used.fault)?;
         let build = |nodes: u16| (kind.build)(&aim(&used.settings, Some(NodeId(1)), nodes)?, nodes.into());
         if nodes >= 3 || build(own).is_err() {
             return None;
@@ -336,7 +336,7 @@ fn calls(
     workload: &mut YamlNode,
     store: &SystemEntry,
     kind: Option<&str>,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     place: &SourceSpan,
     notes: &mut Vec<String>,
 ) {
@@ -354,7 +354,7 @@ fn calls(
         (Some("watch"), _) if store.facts.ops.contains(&"erase") => WATCH_WITH_ERASE.to_owned(),
         (Some(kind), _) => format!("kind: {kind}"),
         (None, Some(exercise)) => format!("{}, rate: {}", exercise.workload(), exercise.rate()),
-        (None, None) => match substitute(entries, store, vocabulary) {
+        (None, None) => match substitute(entries, store, registry) {
             Some(wanted) => wanted,
             None => return,
         },
@@ -382,7 +382,7 @@ fn calls(
 }
 
 /// The entries of a workload that the store can perform. `None` if it can perform the given one, or none at all.
-fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) -> Option<String> {
+fn substitute(given: &[MapEntry], store: &SystemEntry, registry: &Registry) -> Option<String> {
     let has = |function: &&str| store.facts.ops.contains(function);
     let fits = |workload: &WorkloadEntry| {
         (workload.functions)(&settings::defaults(workload.entry.settings)).iter().all(has)
@@ -402,7 +402,7 @@ fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) 
     let is_judged = |workload: &WorkloadEntry| {
         !is_eventual || !matches!(workload.entry.name, "register" | "append" | "lease")
     };
-    if vocabulary.workload(&kind.text).is_none_or(|given| fits(given) && is_judged(given)) {
+    if registry.workload(&kind.text).is_none_or(|given| fits(given) && is_judged(given)) {
         return None;
     }
     if !is_eventual && kind.text == "lease" && ["read", "grant-lease"].iter().all(has) {
@@ -419,17 +419,17 @@ fn substitute(given: &[MapEntry], store: &SystemEntry, vocabulary: &Vocabulary) 
         let compares = matches!(workload.entry.name, "set" | "counter" | "log");
         fits(workload) && is_judged(workload) && (compares || !must_compare)
     };
-    match vocabulary.workloads.iter().find(is_candidate) {
+    match registry.workloads.iter().find(is_candidate) {
         Some(workload) => Some(format!("kind: {}", workload.entry.name)),
         None if has(&"acquire") && !must_compare => Some(PLAIN_LOCK.to_owned()),
-        None if vocabulary.workload(&kind.text).is_some_and(fits) => None,
+        None if registry.workload(&kind.text).is_some_and(fits) => None,
         None if ["read", "write"].iter().all(has) => Some(WITHOUT_CAS.to_owned()),
         None => ["read", "append"].iter().all(has).then(|| "kind: append".to_owned()),
     }
 }
 
 /// Leaves faults out that cannot be done to the store.
-fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabulary, notes: &mut Vec<String>) {
+fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, registry: &Registry, notes: &mut Vec<String>) {
     let Some(faults) = suite.iter_mut().find(|entry| entry.key == "faults") else { return };
     let Some(mix) = entry_mut(&mut faults.value, &["mix"]) else { return };
     let YamlValue::List(items) = &mut mix.value else { return };
@@ -444,8 +444,8 @@ fn faults(suite: &mut Vec<MapEntry>, store: &SystemEntry, vocabulary: &Vocabular
     }
     items.retain(|item| {
         // The suite reader reports mistakes in the fault itself.
-        let used = decode::fault(item, &SystemSection::default(), vocabulary, &mut Diagnostics::default());
-        let Some((kind, used)) = used.and_then(|used| Some((vocabulary.fault(&used.fault)?, used))) else {
+        let used = decode::fault(item, &SystemSection::default(), registry, &mut Diagnostics::default());
+        let Some((kind, used)) = used.and_then(|used| Some((registry.fault(&used.fault)?, used))) else {
             return true;
         };
         let needs = (kind.needs)(&used.settings);

@@ -121,7 +121,7 @@ mod tests {
     const HEAD: &str = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\n";
 
     fn read(rest: &str) -> Result<Suite, Problems> {
-        crate::read("found/s.yaml", format!("{HEAD}{rest}\n").as_bytes(), &[], &crate::vocabulary())
+        crate::read("found/s.yaml", format!("{HEAD}{rest}\n").as_bytes(), &[], &crate::registry())
     }
 
     fn with_registers(rest: &str) -> Result<Suite, Problems> {
@@ -134,7 +134,7 @@ mod tests {
         for section in ["audit:", "audit: {}", "audit: { keys: 2000, rate: 7/s, pauses: 0, from: /a b }"] {
             let suite = with_registers(section).unwrap();
             let text = write::suite(&suite, "raftkv");
-            let again = crate::read("s.yaml", text.as_bytes(), &[], &crate::vocabulary()).unwrap();
+            let again = crate::read("s.yaml", text.as_bytes(), &[], &crate::registry()).unwrap();
             assert!(suite.audit.is_some() && again.audit == suite.audit, "{text}");
         }
     }

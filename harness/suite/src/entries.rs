@@ -20,7 +20,7 @@ use workloads::Workload;
 
 /// All that a suite can name.
 #[derive(Clone)]
-pub struct Vocabulary {
+pub struct Registry {
     /// Systems, by the name after `use:`.
     pub systems: Vec<SystemEntry>,
     pub workloads: Vec<WorkloadEntry>,
@@ -159,7 +159,7 @@ pub enum CountCeiling {
     Faults,
 }
 
-impl Vocabulary {
+impl Registry {
     pub fn system(&self, name: &str) -> Option<&SystemEntry> {
         let by_file = self.systems.iter().find(|system| system.file.as_deref() == Some(name));
         by_file.or_else(|| self.systems.iter().find(|system| system.entry.name == name))

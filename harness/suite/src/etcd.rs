@@ -34,8 +34,8 @@ pub(super) fn is_of_older_release(system: &SystemUse) -> bool {
 impl SystemUse {
     /// Gives the plan of an older release the store file of etcd, so that it can run again.
     pub fn add_missing_store_file(&mut self) -> Result<(), String> {
-        let vocabulary = is_of_older_release(self).then(registries::vocabulary);
-        let Some(store) = vocabulary.as_ref().and_then(|vocabulary| vocabulary.system(NAME)) else {
+        let registry = is_of_older_release(self).then(registries::registry);
+        let Some(store) = registry.as_ref().and_then(|registry| registry.system(NAME)) else {
             return Ok(());
         };
         self.described = store.description.cloned().map(Box::new);
@@ -52,7 +52,7 @@ mod tests {
     fn read(keys: &str, sets: &[String]) -> Result<SystemUse, String> {
         let text =
             format!("version: 1\nname: x\nsystem: {{ use: etcd, nodes: 3{keys} }}\nsteps: [kill: n1]\n");
-        let suite = crate::read("x.yaml", text.as_bytes(), sets, &registries::vocabulary());
+        let suite = crate::read("x.yaml", text.as_bytes(), sets, &registries::registry());
         suite.map(|suite| suite.system).map_err(|problems| problems.to_string())
     }
 

@@ -162,7 +162,7 @@ mod tests {
     const SECOND: u64 = 1_000_000_000;
 
     fn suite(text: &str) -> Suite {
-        crate::read("x.yaml", text.as_bytes(), &[], &crate::vocabulary()).unwrap()
+        crate::read("x.yaml", text.as_bytes(), &[], &crate::registry()).unwrap()
     }
 
     fn partition() -> Suite {

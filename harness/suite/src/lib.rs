@@ -1,6 +1,6 @@
 //! From the bytes of a suite file to a [`Suite`], or to everything that is wrong with it at once.
 //!
-//! Order: bytes -> text (`encoding`) -> spanned tree (`tree`) -> sections (`decode`) against a [`Vocabulary`] -> what no run could fulfil
+//! Order: bytes -> text (`encoding`) -> spanned tree (`tree`) -> sections (`decode`) against a [`Registry`] -> what no run could fulfil
 //! (`feasible`). Each step reports into one list and goes on as far as it can. Invariant: [`read`] returns a complete
 //! suite or at least one problem with a position, and never panics, whatever the bytes. Deliberately absent: serde on
 //! the way in (it stops at the first problem and forgets positions), and files.
@@ -19,6 +19,7 @@ mod lacks;
 mod mixed;
 mod model;
 mod naming;
+mod not_tested;
 mod programs;
 mod question;
 mod registries;
@@ -42,17 +43,18 @@ pub use decode::{BESIDE, drop_uncalled, read_lists, read_steps, speed, unknown a
 use diagnostics::Diagnostics;
 pub use diagnostics::{Colour, Diagnostic, Located, Problems, Severity, SourceSpan, SourceText};
 pub use entries::{
-    BuildFault, BuildWorkload, CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry,
-    RegistryEntry, RuleBook, RuleEntry, SystemEntry, Unit, Vocabulary, WorkloadEntry, WorseDirection,
+    BuildFault, BuildWorkload, CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry, Registry,
+    RegistryEntry, RuleBook, RuleEntry, SystemEntry, Unit, WorkloadEntry, WorseDirection,
 };
 pub use fit::takes_leader_out;
 pub use model::{
     BoundComparison, CheckUse, DataPlace, Expect, FaultOrder, FaultPlan, FaultStep, FaultUse, RuleUse,
     SCRIPTED, SEED, Suite, SuiteFile, SystemUse, Threshold, WHEN, WorkloadUse, without_idle_heals,
 };
+pub use not_tested::{Lack, NotTested, clause};
 pub use programs::find as find_program;
 pub use question::Question;
-pub use registries::{measures, vocabulary};
+pub use registries::{measures, registry};
 pub use schema::schema;
 pub use storefile::{
     NODES_MAX, read_store, read_store_file, reference as store_reference, shipped, store_schema,
@@ -70,8 +72,8 @@ pub fn is_yaml(path: &Path) -> bool {
 }
 
 /// Reads a suite without a matrix, or the first cell of one. See [`read_file`].
-pub fn read(file: &str, bytes: &[u8], sets: &[String], vocabulary: &Vocabulary) -> Result<Suite, Problems> {
-    read_file(file, bytes, sets, vocabulary).map(|mut file| file.suites.swap_remove(0))
+pub fn read(file: &str, bytes: &[u8], sets: &[String], registry: &Registry) -> Result<Suite, Problems> {
+    read_file(file, bytes, sets, registry).map(|mut file| file.suites.swap_remove(0))
 }
 
 /// Reads a suite file. `file` is its name for messages, `sets` are the `name=value` arguments that replace protocol
@@ -80,15 +82,15 @@ pub fn read_file(
     file: &str,
     bytes: &[u8],
     sets: &[String],
-    vocabulary: &Vocabulary,
+    registry: &Registry,
 ) -> Result<SuiteFile, Problems> {
-    read_file_for(Replaced::default(), file, bytes, sets, vocabulary).map(|(read, _)| read)
+    read_file_for(Replaced::default(), file, bytes, sets, registry).map(|(read, _)| read)
 }
 
 /// The parts of a suite that the command line replaces.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Replaced<'a> {
-    /// The name of another store in the vocabulary.
+    /// The name of another store in the registry.
     pub store: Option<&'a str>,
     /// Another kind of workload for that store.
     pub workload: Option<&'a str>,
@@ -110,12 +112,12 @@ pub fn read_file_for(
     file: &str,
     bytes: &[u8],
     sets: &[String],
-    vocabulary: &Vocabulary,
+    registry: &Registry,
 ) -> Result<(SuiteFile, Vec<String>), Problems> {
     if scenario::is_scenario(bytes) {
-        return scenario::fit_all(replaced, file, bytes, sets, vocabulary);
+        return scenario::fit_all(replaced, file, bytes, sets, registry);
     }
-    read_generated(replaced, file, bytes, sets, vocabulary, None)
+    read_generated(replaced, file, bytes, sets, registry, None)
 }
 
 /// As [`read_file_for`], but it reads the tree that was `generated` from the file, if there is one. Its places are in that file.
@@ -124,7 +126,7 @@ pub fn read_generated(
     file: &str,
     bytes: &[u8],
     sets: &[String],
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     generated: Option<&tree::YamlNode>,
 ) -> Result<(SuiteFile, Vec<String>), Problems> {
     let mut notes = Vec::new();
@@ -133,19 +135,19 @@ pub fn read_generated(
         if let Some(generated) = generated {
             root.clone_from(generated);
         }
-        let store = replaced.store.and_then(|name| vocabulary.system(name));
+        let store = replaced.store.and_then(|name| registry.system(name));
         if store.is_some() {
             named_checks = adapt::checks_for_any_store(root);
             adapt::drop_rules(root);
         }
         if let Some(nodes) = replaced.nodes.or_else(|| adapt::size_for(root, store?)) {
-            adapt::resize(root, nodes, vocabulary, &mut notes);
+            adapt::resize(root, nodes, registry, &mut notes);
         }
         if let Some(store) = store {
-            notes.extend(adapt::adapt(root, store, replaced.workload, vocabulary));
+            notes.extend(adapt::adapt(root, store, replaced.workload, registry));
         }
     };
-    let read = read_tree(file, bytes, sets, vocabulary, adapt)?;
+    let read = read_tree(file, bytes, sets, registry, adapt)?;
     let is_made =
         |name: &String| read.suites.iter().flat_map(|suite| &suite.checks).any(|used| used.check == *name);
     for name in named_checks.iter().filter(|name| !is_made(name)) {
@@ -205,20 +207,16 @@ fn is_store_file(name: &str) -> bool {
     name.contains('/') || is_yaml(name.as_ref())
 }
 
-/// The words of this vocabulary and the store of a description, under the name of its file.
-pub fn with_store(
-    vocabulary: Vocabulary,
-    file: &str,
-    description: stores::described::Description,
-) -> Vocabulary {
-    registries::with_store(vocabulary, file, description)
+/// The words of this registry and the store of a description, under the name of its file.
+pub fn with_store(registry: Registry, file: &str, description: stores::described::Description) -> Registry {
+    registries::with_store(registry, file, description)
 }
 
 fn read_tree(
     file: &str,
     bytes: &[u8],
     sets: &[String],
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     change: impl FnOnce(&mut tree::YamlNode),
 ) -> Result<SuiteFile, Problems> {
     let mut out = Diagnostics::default();
@@ -227,7 +225,7 @@ fn read_tree(
     let read = root.and_then(|mut root| {
         characters::clean(&mut root, &source, &mut out);
         change(&mut root);
-        decode::file(&root, sets, vocabulary, &mut out)
+        decode::file(&root, sets, registry, &mut out)
     });
     match read {
         Some((question, mut suites)) if out.is_empty() => {

@@ -1,6 +1,6 @@
 //! A suite as it was read: typed, complete, serialisable.
 //!
-//! Invariant: every default is filled in and every name is known to the vocabulary that the suite was read with, so that
+//! Invariant: every default is filled in and every name is known to the registry that the suite was read with, so that
 //! nothing after this point asks what was meant. Durations are nanoseconds. Deliberately absent: positions (they end
 //! with the reading) and anything random (the plan draws it).
 

@@ -7,22 +7,22 @@ use std::path::PathBuf;
 
 use stores::described::Description;
 
-use super::entries::Vocabulary;
+use super::entries::Registry;
 use super::model::SystemUse;
 use super::{is_yaml, read_store, registries};
 
 impl SystemUse {
-    /// The word after `use:`, and a vocabulary that knows it. The word is a name, or the absolute path of a store file.
-    pub fn word_and_vocabulary(&self) -> (String, Vocabulary) {
-        let vocabulary = registries::vocabulary();
-        let shipped = vocabulary.system(&self.system).and_then(|known| known.description);
+    /// The word after `use:`, and a registry that knows it. The word is a name, or the absolute path of a store file.
+    pub fn word_and_registry(&self) -> (String, Registry) {
+        let registry = registries::registry();
+        let shipped = registry.system(&self.system).and_then(|known| known.description);
         match self.described.as_deref() {
             Some(own) if shipped.is_none_or(|shipped| shipped.folder != own.folder) => {
                 let word = file_of(own).display().to_string();
-                let vocabulary = registries::with_store(vocabulary, &word, own.clone());
-                (word, vocabulary)
+                let registry = registries::with_store(registry, &word, own.clone());
+                (word, registry)
             }
-            _ => (self.system.clone(), vocabulary),
+            _ => (self.system.clone(), registry),
         }
     }
 }

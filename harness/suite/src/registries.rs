@@ -1,4 +1,4 @@
-//! The vocabulary of this raftcheck, from the registries of the layers below.
+//! The registry of this raftcheck, from the registries of the layers below.
 //!
 //! The only file of the reader that knows real systems, workloads, faults, checks and rules; a registry entry that is
 //! added below shows up here by itself. Deliberately absent: words of its own, apart from the measures.
@@ -17,23 +17,23 @@ use workloads::WorkloadKind;
 
 use super::bundled;
 use super::entries::{
-    CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry, RegistryEntry, SystemEntry, Unit,
-    Vocabulary, WorkloadEntry, WorseDirection,
+    CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry, Registry, RegistryEntry, SystemEntry,
+    Unit, WorkloadEntry, WorseDirection,
 };
 use super::{etcd, shipped};
 
 /// All the words that a suite can use.
-pub fn vocabulary() -> Vocabulary {
+pub fn registry() -> Registry {
     static SHIPPED: LazyLock<Vec<SystemEntry>> =
         LazyLock::new(|| shipped::descriptions().filter_map(described).map(etcd::with_keys).collect());
-    let mut vocabulary = vocabulary_of(bundled::built_in_systems());
-    vocabulary.systems.extend_from_slice(&SHIPPED);
-    vocabulary
+    let mut registry = registry_of(bundled::built_in_systems());
+    registry.systems.extend_from_slice(&SHIPPED);
+    registry
 }
 
-/// The vocabulary with only these systems.
-pub(super) fn vocabulary_of(systems: &[SystemKind]) -> Vocabulary {
-    Vocabulary {
+/// The registry with only these systems.
+pub(super) fn registry_of(systems: &[SystemKind]) -> Registry {
+    Registry {
         systems: systems.iter().filter_map(system).collect(),
         workloads: workloads::registry().iter().map(workload).collect(),
         faults: nemesis::faults::registry().iter().map(fault).collect(),
@@ -67,12 +67,12 @@ fn system(kind: &SystemKind) -> Option<SystemEntry> {
     })
 }
 
-/// Adds the store of `description` to `vocabulary`, under the name of its file.
-pub(super) fn with_store(mut vocabulary: Vocabulary, file: &str, description: Description) -> Vocabulary {
-    vocabulary
+/// Adds the store of `description` to `registry`, under the name of its file.
+pub(super) fn with_store(mut registry: Registry, file: &str, description: Description) -> Registry {
+    registry
         .systems
         .extend(described(description).map(|entry| SystemEntry { file: Some(file.to_owned()), ..entry }));
-    vocabulary
+    registry
 }
 
 /// An entry lives as long as the process, and each run asks for that of its store. So equal descriptions share one.

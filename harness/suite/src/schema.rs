@@ -1,4 +1,4 @@
-//! The JSON schema of the suite format, for editors, made from the same vocabulary that the reader uses.
+//! The JSON schema of the suite format, for editors, made from the same registry that the reader uses.
 //!
 //! Invariant: every suite that the reader accepts is valid against it (scalars may stand with or without quotes). The
 //! reverse does not hold: what hangs together across sections (nodes that exist, checks that fit) is the reader's
@@ -15,7 +15,7 @@ use events::moment::{ACTOR_TARGETS, ENTER, Moment};
 use serde_json::{Map, Value, json};
 
 use super::decode;
-use super::entries::{MeasureEntry, RegistryEntry, RuleBook, SystemEntry, Unit, Vocabulary};
+use super::entries::{MeasureEntry, Registry, RegistryEntry, RuleBook, SystemEntry, Unit};
 use super::settings::{SELECTORS, describe};
 
 const DURATION: &str = r"^ *(([0-9]+\.?[0-9]*|\.[0-9]+) *(ns|us|ms|s|m|h) *)+$";
@@ -25,18 +25,18 @@ const RATE: &str = r"^[0-9]+(\.[0-9]+)?/(s|m|h)$";
 const PERCENTAGE: &str = r"^[0-9]+(\.[0-9]+)? *%$";
 
 /// The schema of a whole suite file: without a matrix, with one whose cells fill in templates, a portable scenario, or a file of rules.
-pub fn schema(vocabulary: &Vocabulary) -> Value {
-    let alone = suite(vocabulary);
+pub fn schema(registry: &Registry) -> Value {
+    let alone = suite(registry);
     json!({
         "$schema": "https://json-schema.org/draft/2020-12/schema",
         "title": "raftcheck suite",
         "description": "A suite of raftcheck: the store, its clients, the faults and the expected verdict.",
-        "anyOf": [alone, matrix::suite(&alone, vocabulary), scenario::scenario(&alone), rules::file(&alone)],
+        "anyOf": [alone, matrix::suite(&alone, registry), scenario::scenario(&alone), rules::file(&alone)],
     })
 }
 
 /// The schema of a suite without a matrix.
-fn suite(vocabulary: &Vocabulary) -> Value {
+fn suite(registry: &Registry) -> Value {
     let properties = json!({
         "version": { "description": "The version of this format.", "enum": [decode::VERSION, decode::VERSION.to_string()] },
         "name": {
@@ -44,18 +44,18 @@ fn suite(vocabulary: &Vocabulary) -> Value {
             "type": ["string", "number"],
             "pattern": "^[a-z0-9][a-z0-9._-]{0,63}$",
         },
-        "system": any_of("What is tested.", vocabulary.systems.iter().map(system).chain(of_file(vocabulary))),
-        "workload": any_of("What the clients do.", vocabulary.workloads.iter().map(|workload| self::workload(&workload.entry, vocabulary))),
+        "system": any_of("What is tested.", registry.systems.iter().map(system).chain(of_file(registry))),
+        "workload": any_of("What the clients do.", registry.workloads.iter().map(|workload| self::workload(&workload.entry, registry))),
         "warm-up": duration("How long the clients work before the first fault can come.", Some(decode::WARM_UP)),
         "duration": duration("How long faults are injected.", None),
-        "faults": faults(vocabulary),
+        "faults": faults(registry),
         "quiesce": duration("The longest that the cluster may take to acknowledge writes again after everything is healed. A store file's `recovery` replaces the default.", Some(decode::QUIESCE)),
         "stretch": { "type": "boolean", "default": false, "description": "On a store of yours, `run` makes the faults outlast its failover time, and demands a change of the leader." },
         "needs-answered-retry": { "type": "boolean", "default": false, "description": "On a store of yours, the run is vacuous unless a call that was sent again under its id gets an answer." },
         "audit": audit(),
-        "checks": checks(vocabulary),
-        "thresholds": thresholds(&vocabulary.measures),
-        "expect": expectation::expect(vocabulary),
+        "checks": checks(registry),
+        "thresholds": thresholds(&registry.measures),
+        "expect": expectation::expect(registry),
         "question": question::question(),
         "steps": steps("The steps of a scenario, instead of `faults` and `duration`."),
         "procedures": procedures(),
@@ -306,9 +306,9 @@ fn system(system: &SystemEntry) -> Value {
 }
 
 /// A store that a file of the user describes. Its settings are not known here.
-fn of_file(vocabulary: &Vocabulary) -> Option<Value> {
+fn of_file(registry: &Registry) -> Option<Value> {
     let mut schema = system(
-        vocabulary
+        registry
             .systems
             .iter()
             .find(|system| system.description.is_some() && system.entry.settings.is_empty())?,
@@ -337,7 +337,7 @@ fn settings_of_store(rule_book: &RuleBook) -> Value {
     json!({ "description": "Protocol rules.", "type": ["object", "null"], "properties": properties, "additionalProperties": false })
 }
 
-fn workload(entry: &RegistryEntry, vocabulary: &Vocabulary) -> Value {
+fn workload(entry: &RegistryEntry, registry: &Registry) -> Value {
     let (mut properties, mut required) = settings_of(entry.settings);
     properties.insert("kind".to_owned(), json!({ "const": entry.name }));
     required.push("kind");
@@ -356,7 +356,7 @@ fn workload(entry: &RegistryEntry, vocabulary: &Vocabulary) -> Value {
         Some(decode::OP_TIMEOUT),
     );
     properties.insert("op-timeout".to_owned(), timeout);
-    let further = workloads::further_kinds().filter_map(|kind| vocabulary.workload(kind));
+    let further = workloads::further_kinds().filter_map(|kind| registry.workload(kind));
     let further = any_of("A further workload.", further.flat_map(|further| named(&further.entry, [])));
     let also = json!({ "description": "Further workloads, which share the clients.", "type": "array", "items": further });
     properties.extend(workloads::takes_further_kinds(entry.name).then(|| ("also".to_owned(), also)));
@@ -381,7 +381,7 @@ fn named(entry: &RegistryEntry, more: impl IntoIterator<Item = (&'static str, Va
     variants
 }
 
-fn faults(vocabulary: &Vocabulary) -> Value {
+fn faults(registry: &Registry) -> Value {
     let mut weight = count(1, decode::WEIGHT_MAX);
     weight["description"] = Value::from("How often it is chosen, relative to the others.");
     weight["default"] = Value::from(1);
@@ -390,9 +390,9 @@ fn faults(vocabulary: &Vocabulary) -> Value {
         json!({ "description": "The role of the store file whose nodes it targets.", "type": "string" });
     let second_names = nemesis::faults::TWO_NAMES
         .iter()
-        .filter_map(|(fault, name)| Some(RegistryEntry { name, ..vocabulary.fault(fault)?.entry.clone() }));
+        .filter_map(|(fault, name)| Some(RegistryEntry { name, ..registry.fault(fault)?.entry.clone() }));
     let entries: Vec<_> =
-        vocabulary.faults.iter().map(|fault| fault.entry.clone()).chain(second_names).collect();
+        registry.faults.iter().map(|fault| fault.entry.clone()).chain(second_names).collect();
     let variants = entries.iter().flat_map(|entry| {
         named(entry, [("weight", weight.clone()), ("when", when.clone()), ("role", role.clone())])
     });
@@ -453,10 +453,10 @@ fn one_or_more(description: &str, item: Value) -> Value {
     json!({ "description": description, "anyOf": [item, { "type": "array", "minItems": 1, "items": item }] })
 }
 
-fn checks(vocabulary: &Vocabulary) -> Value {
+fn checks(registry: &Registry) -> Value {
     let timeout = duration("The most time that its judgement may take.", Some(decode::TIMEOUT));
     let variants =
-        vocabulary.checks.iter().flat_map(|check| named(&check.entry, Some(("timeout", timeout.clone()))));
+        registry.checks.iter().flat_map(|check| named(&check.entry, Some(("timeout", timeout.clone()))));
     one_or_more("The checks. By default, you get all checks that fit.", any_of("A check.", variants))
 }
 

@@ -130,7 +130,7 @@ mod tests {
             "version: 1\nname: s\nsystem: {{ use: {store}, nodes: 3 }}\nworkload: {{ kind: register }}\nduration: 1s\n\
              faults: {{ steps: [{steps}] }}\n{audit}\n"
         );
-        crate::read("s.yaml", text.as_bytes(), &[], &crate::vocabulary())
+        crate::read("s.yaml", text.as_bytes(), &[], &crate::registry())
     }
 
     #[test]
@@ -140,7 +140,7 @@ mod tests {
         let suite = read("etcd-gateway", steps, "audit:").unwrap();
         assert_eq!(suite.faults.as_ref().unwrap().writes().count(), 5);
         let text = write::suite(&suite, "etcd-gateway");
-        let again = crate::read("s.yaml", text.as_bytes(), &[], &crate::vocabulary()).unwrap();
+        let again = crate::read("s.yaml", text.as_bytes(), &[], &crate::registry()).unwrap();
         assert_eq!(again.faults, suite.faults, "{text}");
     }
 

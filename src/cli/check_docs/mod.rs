@@ -6,7 +6,7 @@
 use checker::params::Setting;
 use checker::properties::Applies;
 use serde::Deserialize;
-use suite::{CheckEntry, EvidenceSource, Vocabulary};
+use suite::{CheckEntry, EvidenceSource, Registry};
 use util::exit::Failure;
 
 pub(super) const RAFT_PAPER: &str = "https://raft.github.io/raft.pdf";
@@ -43,23 +43,23 @@ pub(super) struct CheckDoc {
     pub(super) settings: &'static [Setting],
 }
 
-pub(super) fn groups(vocabulary: &Vocabulary) -> Result<Vec<CheckGroup>, Failure> {
+pub(super) fn groups(registry: &Registry) -> Result<Vec<CheckGroup>, Failure> {
     let mut groups: Vec<CheckGroup> = serde_yaml::from_str(include_str!("checks.yaml"))
         .map_err(|error| Failure::harness(format!("checks.yaml: {error}")))?;
     for doc in groups.iter_mut().flat_map(|group| &mut group.checks) {
-        let Some(check) = vocabulary.check(&doc.name) else { continue };
+        let Some(check) = registry.check(&doc.name) else { continue };
         doc.summary = check.entry.summary.to_owned();
         doc.example = Some(check.entry.example.to_string());
         doc.settings = check.entry.settings;
-        doc.needs = format!("{} {}", needs(check, vocabulary), doc.needs).trim_end().to_owned();
+        doc.needs = format!("{} {}", needs(check, registry), doc.needs).trim_end().to_owned();
     }
     Ok(groups)
 }
 
-fn needs(check: &CheckEntry, vocabulary: &Vocabulary) -> String {
+fn needs(check: &CheckEntry, registry: &Registry) -> String {
     let name = check.entry.name;
     let (mut workloads, mut on_request) = (Vec::new(), Vec::new());
-    for workload in &vocabulary.workloads {
+    for workload in &registry.workloads {
         if workload.checks.contains(&name) {
             workloads.push(workload.entry.name);
         } else if workload.optional_checks.contains(&name) {
@@ -101,9 +101,9 @@ mod tests {
 
     #[test]
     fn every_check_is_explained_once_with_an_anomaly_that_fits_a_terminal() {
-        let vocabulary = suite::vocabulary();
-        let docs: Vec<_> = groups(&vocabulary).unwrap().into_iter().flat_map(|group| group.checks).collect();
-        let mut checks: Vec<&str> = vocabulary.checks.iter().map(|check| check.entry.name).collect();
+        let registry = suite::registry();
+        let docs: Vec<_> = groups(&registry).unwrap().into_iter().flat_map(|group| group.checks).collect();
+        let mut checks: Vec<&str> = registry.checks.iter().map(|check| check.entry.name).collect();
         checks.extend([
             judge::RECOVERS,
             judge::NODES_STAY_UP,

@@ -58,7 +58,7 @@ Next, try:
 pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     interrupt::watch()?;
     let file =
-        suite::read_file("demo", SCENARIO.as_bytes(), &[], &suite::vocabulary()).map_err(Failure::harness)?;
+        suite::read_file("demo", SCENARIO.as_bytes(), &[], &suite::registry()).map_err(Failure::harness)?;
     super::can_write_runs(&args.out, file.suites.iter().map(Suite::title))?;
     let seed = args.seed.unwrap_or_else(random_seed);
     let mut exit = Exit::AsExpected;

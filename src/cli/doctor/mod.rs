@@ -101,7 +101,7 @@ fn without_breakpoints(why: &str) -> Diagnosis {
 fn version_of(store: &str) -> Result<String, String> {
     let text = format!("version: 1\nname: doctor\nsystem: {{ use: {store} }}\nsteps: [kill: n1]\n");
     let suite =
-        suite::read(store, text.as_bytes(), &[], &suite::vocabulary()).map_err(|why| why.to_string())?;
+        suite::read(store, text.as_bytes(), &[], &suite::registry()).map_err(|why| why.to_string())?;
     interrupt::runner().probe(&suite, store).map_err(|failure| failure.to_string())
 }
 

@@ -397,16 +397,16 @@ fn report(args: &Args, summary: &Summary, kept: &[KeptSuite], pool: &RunPool) ->
 /// Reads the subject, and returns it with the key to its kept suites.
 fn subject(args: &Args) -> Result<(Subject, Wanted), Failure> {
     let word = args.subject().display().to_string();
-    let vocabulary = suite::vocabulary();
+    let registry = suite::registry();
     let is_suite = match std::fs::read(args.subject()) {
-        _ if vocabulary.system(&word).is_some() => false,
+        _ if registry.system(&word).is_some() => false,
         Ok(bytes) => suite::has_system(&bytes),
         Err(_) => builtin_suites::find(&word).is_some(),
     };
     if !is_suite {
         let word = args.store.as_ref().map_or(word, |store| store.display().to_string());
-        let vocabulary = stores::with_file(vocabulary, Path::new(&word), &word)?;
-        let subject = Subject::from_store(&word, &args.set, &vocabulary)?;
+        let registry = stores::with_file(registry, Path::new(&word), &word)?;
+        let subject = Subject::from_store(&word, &args.set, &registry)?;
         let wanted = Wanted::new(&subject.suite().system, None, &args.set);
         return Ok((subject, wanted));
     }

@@ -49,10 +49,10 @@ impl StoreOptions {
 
 fn given_store(path: &Path) -> Result<Store, Failure> {
     let name = path.display().to_string();
-    let vocabulary = suite::vocabulary();
-    let file = if vocabulary.system(&name).is_none() { path.canonicalize().ok() } else { None };
+    let registry = suite::registry();
+    let file = if registry.system(&name).is_none() { path.canonicalize().ok() } else { None };
     let word = file.map_or(name, |file| file.display().to_string());
-    Ok(Store { vocabulary: stores::with_file(vocabulary, path, &word)?, word })
+    Ok(Store { registry: stores::with_file(registry, path, &word)?, word })
 }
 
 /// Makes sure that the store of a recorded run can start, and prints a note if its version differs.

@@ -7,9 +7,8 @@ use checker::verdict::counted;
 use episodes::scope::{Gap, Priority, Topic};
 use hunt::summary::Summary;
 use hunt::text::gap_phrase;
-use judge::NotTested;
 use report::html::overview::{GapRow, GapTable};
-use suite::Language;
+use suite::{Language, NotTested};
 
 /// The phrase of a situation is long, so more than this many are only counted until the reader opens them.
 const SITUATIONS_NAMED_MAX: usize = 2;

@@ -1,6 +1,6 @@
 //! `docs/reference/checks.md`: every check that a verdict can name, and the measures of thresholds.
 
-use suite::Vocabulary;
+use suite::Registry;
 use util::exit::Failure;
 
 use super::{code_block, head, settings};
@@ -29,28 +29,28 @@ A suite bounds these numbers under `thresholds`, as in `unavailability: [max<8s]
 |---|---|---|
 ";
 
-pub(in crate::cli) fn page(vocabulary: &Vocabulary) -> Result<String, Failure> {
+pub(in crate::cli) fn page(registry: &Registry) -> Result<String, Failure> {
     let sources = "the registries and `src/cli/check_docs/checks.yaml`";
     let mut page = head("Reference of the checks", "checks", sources) + INTRODUCTION;
-    for group in check_docs::groups(vocabulary)? {
+    for group in check_docs::groups(registry)? {
         page += &format!("\n# {}\n\n{}", group.title, group.about);
-        page.extend(group.checks.iter().map(|check| section(check, vocabulary)));
+        page.extend(group.checks.iter().map(|check| section(check, registry)));
     }
     page += MEASURES;
-    for measure in &vocabulary.measures {
+    for measure in &registry.measures {
         let numbers: Vec<&str> = measure.aggregates.iter().map(|(name, _)| *name).collect();
         page += &format!("| `{}` | {} | {} |\n", measure.name, numbers.join(", "), measure.summary);
     }
     Ok(page)
 }
 
-fn section(check: &CheckDoc, vocabulary: &Vocabulary) -> String {
+fn section(check: &CheckDoc, registry: &Registry) -> String {
     let mut text = format!("\n## {}\n\n{} {}", check.name, check.summary, check.about);
     text.extend(check.paper.iter().map(|part| format!(" See {part} of the paper.")));
     text.extend(check.see.iter().map(|page| format!(" See [the details]({page}).")));
     text.push('\n');
     // The introduction shows how to ask for a check of the registries.
-    if vocabulary.check(&check.name).is_none() {
+    if registry.check(&check.name).is_none() {
         text.extend(check.example.iter().map(|example| format!("\n{}", code_block("yaml", example))));
     }
     format!("{text}\n**Needs:** {}\n{}", check.needs, settings::list(check.settings, &[]))

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use checker::params::{Param, Setting};
 use nemesis::fault::FaultKind;
 use nemesis::faults::registry;
-use suite::Vocabulary;
+use suite::Registry;
 
 use super::{head, settings, shared};
 
@@ -44,9 +44,9 @@ const WORKLOADS: &str = "
 
 ";
 
-pub(in crate::cli) fn page(vocabulary: &Vocabulary) -> String {
+pub(in crate::cli) fn page(registry: &Registry) -> String {
     let sources = "`nemesis/src/faults/` and `workloads/src/`";
-    head("The settings of faults and workloads", "faults", sources) + &faults() + &workloads(vocabulary)
+    head("The settings of faults and workloads", "faults", sources) + &faults() + &workloads(registry)
 }
 
 fn faults() -> String {
@@ -63,8 +63,8 @@ fn faults() -> String {
     text
 }
 
-fn workloads(vocabulary: &Vocabulary) -> String {
-    let entries = || vocabulary.workloads.iter().map(|workload| &workload.entry);
+fn workloads(registry: &Registry) -> String {
+    let entries = || registry.workloads.iter().map(|workload| &workload.entry);
     let all: Vec<Setting> = entries().flat_map(|entry| entry.settings).copied().collect();
     let shared = shared(&all);
     let mut text = WORKLOADS.to_owned();

@@ -38,7 +38,7 @@ fn names_no_store(path: &Path) -> bool {
 /// The suites of the gate that this store can run. One node has no partition, for example.
 fn gate(args: &Args, store: &Path) -> Result<Vec<PathBuf>, Failure> {
     let name = store.display().to_string();
-    let vocabulary = stores::with_file(suite::vocabulary(), store, &name)?;
+    let registry = stores::with_file(suite::registry(), store, &name)?;
     let replaced =
         Replaced { workload: args.workload.as_deref(), nodes: args.nodes, ..Replaced::store(&name) };
     if let Some(hidden) = GATE.iter().find(|suite| !builtin_suites::is_meant(Path::new(suite))) {
@@ -46,9 +46,9 @@ fn gate(args: &Args, store: &Path) -> Result<Vec<PathBuf>, Failure> {
             "the file or folder `{hidden}` hides the built-in suite of that name\n  name the suites to run"
         )));
     }
-    let is_single = args.nodes.or_else(|| vocabulary.system(&name)?.facts.sizes.first().copied()) == Some(1);
+    let is_single = args.nodes.or_else(|| registry.system(&name)?.facts.sizes.first().copied()) == Some(1);
     let fits = |suite: &&str| {
-        !(is_single && *suite == "partition") && builtin_suites::fits(suite, replaced, &args.set, &vocabulary)
+        !(is_single && *suite == "partition") && builtin_suites::fits(suite, replaced, &args.set, &registry)
     };
     let (fitting, others): (Vec<&str>, Vec<&str>) = GATE.into_iter().partition(fits);
     if fitting.is_empty() {

@@ -205,7 +205,7 @@ impl<'a> Measurements<'a> {
 
 /// Reads a scenario again with the measured failover, and takes over the times that depend on it.
 fn fit_scenario(args: &Args, loaded: &mut LoadedSuite, failover_ns: u64) {
-    let (store, vocabulary) = loaded.suite.system.word_and_vocabulary();
+    let (store, registry) = loaded.suite.system.word_and_registry();
     let of_gate = matches!(loaded.part, GatePart::Optional(_)).then(|| loaded.suite.workload.kind.clone());
     let replaced = Replaced {
         store: Some(&store),
@@ -220,7 +220,7 @@ fn fit_scenario(args: &Args, loaded: &mut LoadedSuite, failover_ns: u64) {
         cell,
         case: scenario::Case::Worst,
     };
-    match scenario::fit(replaced, source, &args.set, &vocabulary) {
+    match scenario::fit(replaced, source, &args.set, &registry) {
         Ok(scenario::Fitted { suite: fitted, .. }) => {
             loaded.suite.script = fitted.script;
             loaded.suite.quiesce_ns = fitted.quiesce_ns;

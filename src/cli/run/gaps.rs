@@ -4,12 +4,13 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use cluster::stalls::{FAULTS_IN_FUNCTIONS, NO_BREAKPOINTS};
-use judge::{Item, Judged, RuleVerdict, clause};
+use judge::{Item, Judged, RuleVerdict};
 use report::gate::GateReport;
 use stores::application::{BACKUPS, RETRIES};
 use stores::facts::Keeps;
 use stores::order::OrderKind;
 use stores::system::StoreFacts;
+use suite::clause;
 
 use super::defaults::GATE;
 use super::sources::{GatePart, LoadedSuite};
@@ -43,7 +44,7 @@ pub(super) fn report(
     add_other_faults(&mut report, &store);
     add_application(&mut report, &own, &store);
     if own.iter().all(|loaded| loaded.word != optional::UPGRADE) {
-        report.add_gap("an upgrade", judge::NotTested::NoOldVersion.why());
+        report.add_gap("an upgrade", suite::NotTested::NoOldVersion.why());
     }
     for role in store.roles.iter().filter(|role| !role.holds_data()) {
         report.add_gap(
@@ -131,7 +132,7 @@ fn add_application(report: &mut GateReport, own: &[&LoadedSuite], store: &StoreF
         match part {
             _ if !keys.is_empty() => {
                 let condition = if part == RETRIES { "if the store deduplicates requests, " } else { "" };
-                report.add_gap(part, condition.to_owned() + &judge::NotTested::MissingKeys { keys }.why());
+                report.add_gap(part, condition.to_owned() + &suite::NotTested::MissingKeys { keys }.why());
             }
             RETRIES if !tests_retries => report.add_gap(part, "`raftcheck run retries` tests this"),
             BACKUPS => report.add_gap(part, "`raftcheck ask can I restore my backup` tests this"),

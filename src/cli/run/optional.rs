@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use suite::scenario::{self, Case, ScenarioSource};
-use suite::{Replaced, Suite, Vocabulary};
+use suite::{Registry, Replaced, Suite};
 use util::exit::Failure;
 
 use super::sources::{GatePart, LoadedSuite};
@@ -28,15 +28,15 @@ const NODES: u16 = 3;
 pub(super) fn suites(args: &Args, named: &[LoadedSuite]) -> Result<Vec<LoadedSuite>, Failure> {
     let Some(store) = args.store.as_deref().filter(|_| args.is_gate) else { return Ok(Vec::new()) };
     let store_name = store.display().to_string();
-    let vocabulary = stores::with_file(suite::vocabulary(), store, &store_name)?;
-    let read = |name, workload| read(args, name, workload, &store_name, &vocabulary);
+    let registry = stores::with_file(suite::registry(), store, &store_name)?;
+    let read = |name, workload| read(args, name, workload, &store_name, &registry);
     let mut added = Vec::from_iter(
         read(POWER_FAILURES, args.workload.as_deref()).filter(|disk| disk.suite.faults.is_some()),
     );
     let mut called: BTreeSet<&str> = named.iter().flat_map(|loaded| loaded.suite.functions()).collect();
-    added.extend(upgrades(args, None, &store_name, &vocabulary)?);
+    added.extend(upgrades(args, None, &store_name, &registry)?);
     let has_id = |function: &&str| {
-        vocabulary
+        registry
             .system(&store_name)
             .is_some_and(|store| store.facts.request_ids.iter().any(|id| id == function))
     };
@@ -54,7 +54,7 @@ pub(super) fn suites(args: &Args, named: &[LoadedSuite]) -> Result<Vec<LoadedSui
             called.extend(own);
             loaded.suite.cell = Some(kind.name.to_owned());
             added.push(loaded);
-            added.extend(upgrades(args, Some(kind.name), &store_name, &vocabulary)?);
+            added.extend(upgrades(args, Some(kind.name), &store_name, &registry)?);
         }
     }
     Ok(added)
@@ -65,9 +65,9 @@ fn upgrades(
     args: &Args,
     further: Option<&str>,
     store: &str,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
 ) -> Result<Vec<LoadedSuite>, Failure> {
-    if vocabulary.system(store).is_none_or(|store| store.old_version.is_none()) {
+    if registry.system(store).is_none_or(|store| store.old_version.is_none()) {
         return Ok(Vec::new());
     }
     let workload = further.or(args.workload.as_deref());
@@ -79,7 +79,7 @@ fn upgrades(
             cell: &row.situation.cell,
             case: Case::Worst,
         };
-        let mut suite = scenario::fit(replaced, source, &args.set, vocabulary).ok()?.suite;
+        let mut suite = scenario::fit(replaced, source, &args.set, registry).ok()?.suite;
         suite.name.extend(further.map(|kind| format!("-{kind}")));
         Some(LoadedSuite {
             file: UPGRADE.to_owned(),
@@ -100,13 +100,13 @@ fn read(
     name: &str,
     workload: Option<&str>,
     store: &str,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
 ) -> Option<LoadedSuite> {
     let text = builtin_suites::find(name)?.text;
-    let facts = &vocabulary.system(store)?.facts;
+    let facts = &registry.system(store)?.facts;
     let nodes = args.nodes.or((facts.sizes.is_empty() && facts.roles.len() <= 1).then_some(NODES));
     let replaced = Replaced { workload, nodes, ..Replaced::store(store) };
-    let (mut file, _) = suite::read_file_for(replaced, name, text.as_bytes(), &args.set, vocabulary).ok()?;
+    let (mut file, _) = suite::read_file_for(replaced, name, text.as_bytes(), &args.set, registry).ok()?;
     let duration_ns = args.duration_ns.unwrap_or(DURATION_NS);
     Some(LoadedSuite {
         file: name.to_owned(),

@@ -2,12 +2,11 @@
 //!
 //! Invariant: every rule that the command asks for either runs, or is reported as not tested with a reason.
 
-use judge::{Check, RuleVerdict, clause};
+use judge::{Check, RuleVerdict};
 use report::terminal;
 use rules::{Checklist, Habits, RuleFile, Scenario, Unfit};
-use rundir::Lack;
 use runs::run_files;
-use suite::{Problems, Replaced, Suite};
+use suite::{Lack, Problems, Replaced, Suite, clause};
 use util::exit::{Exit, Failure};
 
 use super::failover::Measurements;
@@ -33,11 +32,11 @@ impl Rules {
             return Ok(None);
         }
         let store = args.store.as_ref().map(|path| path.display().to_string());
-        let mut vocabulary = suite::vocabulary();
+        let mut registry = suite::registry();
         if let (Some(path), Some(name)) = (&args.store, &store) {
-            vocabulary = stores::with_file(vocabulary, path, name)?;
+            registry = stores::with_file(registry, path, name)?;
         }
-        let checklist = Checklist { files, store, sets: args.set.clone(), vocabulary, nodes: args.nodes };
+        let checklist = Checklist { files, store, sets: args.set.clone(), registry, nodes: args.nodes };
         Ok(Some(Self { checklist, untested: Vec::new() }))
     }
 
@@ -139,11 +138,11 @@ impl Rules {
 
     /// The failover is measured under the clients of the suite `partition`.
     fn suite_with_clients(&self, like: &Suite) -> Option<LoadedSuite> {
-        let Checklist { store, sets, vocabulary, .. } = &self.checklist;
+        let Checklist { store, sets, registry, .. } = &self.checklist;
         let partition = builtin_suites::find("partition")?;
         let replaced = Replaced { store: store.as_deref(), nodes: Some(rules::NODES), ..Replaced::default() };
         let (mut file, _) =
-            suite::read_file_for(replaced, rules::NAME, partition.text.as_bytes(), sets, vocabulary).ok()?;
+            suite::read_file_for(replaced, rules::NAME, partition.text.as_bytes(), sets, registry).ok()?;
         let mut suite = Suite { system: like.system.clone(), ..file.suites.swap_remove(0) };
         suite.fit_workload();
         Some(loaded(Scenario { suite, text: partition.text.to_owned(), file: rules::NAME.to_owned() }))

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use report::terminal;
 use shrink::suite_folder::FolderListing;
-use suite::{Replaced, Suite, Vocabulary};
+use suite::{Registry, Replaced, Suite};
 use util::exit::{Exit, Failure};
 use util::shell;
 
@@ -165,21 +165,21 @@ fn not_found(path: &Path) -> String {
     }
 }
 
-/// The vocabulary with the store file that the suite names, whose path begins at the suite.
-fn with_own_store(vocabulary: Vocabulary, source: &Source, bytes: &[u8]) -> Result<Vocabulary, Failure> {
+/// The registry with the store file that the suite names, whose path begins at the suite.
+fn with_own_store(registry: Registry, source: &Source, bytes: &[u8]) -> Result<Registry, Failure> {
     let (path, written) = match (source, suite::store_file_of(bytes)) {
         (Source::File(path), Some(written)) => (path, written),
         (Source::WithStore { store, .. }, Some(written)) => {
-            return stores::with_file(vocabulary, store, &written);
+            return stores::with_file(registry, store, &written);
         }
-        _ => return Ok(vocabulary),
+        _ => return Ok(registry),
     };
     let folder = path.parent().unwrap_or(Path::new(""));
     let named = folder.join(&written);
     // A suite in a run directory that was moved finds the copy that the run carries.
     let copy = named.file_name().map(|name| folder.join("store").join(name));
     let copy = copy.filter(|copy| !named.exists() && copy.is_file() && folder.join("plan.json").is_file());
-    stores::with_file(vocabulary, &copy.unwrap_or(named), &written)
+    stores::with_file(registry, &copy.unwrap_or(named), &written)
 }
 
 /// The command that was typed, with this store file as its `--store`. `sources` is the number of files that it names.
@@ -203,15 +203,15 @@ pub(in crate::cli) fn load(
     replaced: Replaced<'_>,
 ) -> Result<Vec<LoadedSuite>, Failure> {
     let store_name = store.map(|path| path.display().to_string());
-    let mut vocabulary = suite::vocabulary();
+    let mut registry = suite::registry();
     if let (Some(path), Some(name)) = (store, &store_name) {
-        vocabulary = stores::with_file(vocabulary, path, name)?;
+        registry = stores::with_file(registry, path, name)?;
     }
     let replaced = Replaced { store: store_name.as_deref(), ..replaced };
     let mut loaded = Vec::new();
     let mut exit = Exit::AsExpected;
     for source in sources {
-        match load_one(source, sources.len(), sets, replaced, &vocabulary) {
+        match load_one(source, sources.len(), sets, replaced, &registry) {
             Ok(suites) => loaded.extend(suites),
             Err(failure) => exit = failure::print(failure),
         }
@@ -225,7 +225,7 @@ fn load_one(
     sources: usize,
     sets: &[String],
     replaced: Replaced<'_>,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
 ) -> Result<Vec<LoadedSuite>, Failure> {
     let bytes = source.read()?;
     let file = source.name();
@@ -250,12 +250,12 @@ fn load_one(
             with_store_option(&word, sources)
         )));
     }
-    let vocabulary = match replaced.store {
-        Some(_) => vocabulary.clone(),
-        None => with_own_store(vocabulary.clone(), source, &bytes)?,
+    let registry = match replaced.store {
+        Some(_) => registry.clone(),
+        None => with_own_store(registry.clone(), source, &bytes)?,
     };
     let (read, notes) =
-        suite::read_file_for(replaced, &file, &bytes, sets, &vocabulary).map_err(|problems| {
+        suite::read_file_for(replaced, &file, &bytes, sets, &registry).map_err(|problems| {
             failure::print_problems(&problems);
             failure::printed(Exit::Usage)
         })?;

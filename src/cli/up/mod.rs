@@ -170,7 +170,7 @@ fn shown(judged: &Judged, args: &Args) -> Judged {
 
 fn opening(args: &Args) -> Result<(Suite, String), Failure> {
     let store = args.store().display().to_string();
-    let vocabulary = stores::with_file(suite::vocabulary(), args.store(), &store)?;
+    let registry = stores::with_file(suite::registry(), args.store(), &store)?;
     let opening = Opening {
         store: &store,
         nodes: args.nodes,
@@ -178,7 +178,7 @@ fn opening(args: &Args) -> Result<(Suite, String), Failure> {
         sets: &args.set,
         checks: &args.checks,
     };
-    opening.read(&vocabulary).map_err(|problems| {
+    opening.read(&registry).map_err(|problems| {
         failure::print_problems(&problems);
         failure::printed(Exit::Usage)
     })

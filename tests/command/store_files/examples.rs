@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use suite::{read_file, read_store, vocabulary};
+use suite::{read_file, read_store, registry};
 
 const NODE: &str = "name: kv\nmembers: '{address}'\nleader: { get: /role, has: leader }\n";
 const STARTS: [&str; 2] = ["start: ./kv {members}\n", "services: { kv: ./kv }\n"];
@@ -62,7 +62,7 @@ fn mistakes(example: &str) -> Vec<String> {
     }
     let of_stores = stores.iter().map(|text| read_store("kv.yaml", text.as_bytes(), Path::new("/kv")).err());
     let of_suites =
-        suites.iter().map(|text| read_file("suite.yaml", text.as_bytes(), &[], &vocabulary()).err());
+        suites.iter().map(|text| read_file("suite.yaml", text.as_bytes(), &[], &registry()).err());
     let all: Option<Vec<_>> = of_stores.chain(of_suites).collect();
     all.into_iter().flatten().map(|problems| problems.to_string()).collect()
 }

@@ -1,6 +1,6 @@
 //! A suite that restores a backup needs a workload that can be judged across the restore.
 
-use suite::{read, vocabulary};
+use suite::{read, registry};
 
 #[test]
 fn each_way_to_restore_is_refused_under_a_workload_that_it_invalidates() {
@@ -8,7 +8,7 @@ fn each_way_to_restore_is_refused_under_a_workload_that_it_invalidates() {
         let suite = format!(
             "version: 1\nname: a\nsystem: {{ use: etcd-gateway }}\nworkload: {{ kind: {workload} }}\n{plan}"
         );
-        read("a.yaml", suite.as_bytes(), &[], &vocabulary()).err().map(|problems| problems.to_string())
+        read("a.yaml", suite.as_bytes(), &[], &registry()).err().map(|problems| problems.to_string())
     };
     for plan in [
         "duration: 30s\nfaults: { every: 3s, mix: [backup: {}, restore-backup: {}] }",

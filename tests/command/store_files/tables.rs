@@ -15,9 +15,9 @@ const UNREGISTERED: [&str; 4] = [judge::RECOVERS, judge::NODES_STAY_UP, AUDIT, L
 
 #[test]
 fn every_check_has_a_correct_store_and_two_different_broken_ones() {
-    let vocabulary = suite::vocabulary();
+    let registry = suite::registry();
     let checks: BTreeSet<&str> =
-        vocabulary.checks.iter().map(|check| check.entry.name).chain(UNREGISTERED).collect();
+        registry.checks.iter().map(|check| check.entry.name).chain(UNREGISTERED).collect();
     let rows = rows::all();
     assert_eq!(rows.iter().map(|row| row.check).collect::<BTreeSet<_>>(), checks);
     for row in rows {

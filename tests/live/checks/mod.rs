@@ -1,4 +1,4 @@
-//! Each check passes the habits of correct stores, and catches their broken twins.
+//! Each check passes the habits of correct stores, and catches their mutants.
 //!
 //! `rows.rs` is the table, and `table.rs` runs it. `scenario_rows.rs` and `scenario_table.rs` do the same for the rows of
 //! `ask --store`. The other tests are about the words of a result, on the same store.

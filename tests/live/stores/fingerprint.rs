@@ -79,9 +79,9 @@ fn fingerprint(place: &Place) -> String {
     let text = fs::read(place.path().join("ci/apart.yaml")).unwrap();
     let folder = place.path().canonicalize().unwrap().join("ci");
     let store = suite::read_store("apart.yaml", &text, &folder).unwrap();
-    let vocabulary = suite::with_store(suite::vocabulary(), "./apart.yaml", store);
+    let registry = suite::with_store(suite::registry(), "./apart.yaml", store);
     let text = suite("./apart.yaml".as_ref(), 1, "steps: [kill: n1]\n");
-    let system = suite::read("s.yaml", text.as_bytes(), &[], &vocabulary).unwrap().system;
+    let system = suite::read("s.yaml", text.as_bytes(), &[], &registry).unwrap().system;
     Runner::new(env!("CARGO_BIN_EXE_raftcheck")).fingerprint(&system)
 }
 

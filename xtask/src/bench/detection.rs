@@ -243,10 +243,10 @@ fn subject(value: &str, checks: Checks, folder: &Path, program: &Path) -> Result
         let mut sets = vec![format!("program={}", program.display())];
         sets.extend(rules.zip(1..).map(|(rule, number)| format!("rule-{number}={rule}")));
         let word = file.display().to_string();
-        return Subject::from_store(&word, &sets, &stores::with_file(suite::vocabulary(), &file, &word)?);
+        return Subject::from_store(&word, &sets, &stores::with_file(suite::registry(), &file, &word)?);
     }
     let sets: Vec<String> = rules.map(str::to_owned).collect();
-    let mut subject = Subject::from_store("raftkv", &sets, &suite::vocabulary())?;
+    let mut subject = Subject::from_store("raftkv", &sets, &suite::registry())?;
     if checks == Checks::Clients {
         subject.judge_clients_only();
     }

@@ -1,7 +1,7 @@
 //! The textbook search for an order, to compare with: depth first over a list of calls and returns, the earliest call
 //! first, with a memo of which calls took effect and what the register then held.
 //!
-//! It is here as a yardstick only and judges nothing: no verdict of raftcheck rests on it. It knows one register with
+//! It is here as a baseline only and judges nothing: no verdict of raftcheck rests on it. It knows one register with
 //! reads, writes and CAS, takes unknown outcomes for calls that return at the end, and drops reads without an answer. A
 //! refused CAS is an observation.
 //! References: Wing & Gong 1993; Lowe, Testing for Linearizability, 2017, section 2, which Porcupine follows.

@@ -107,7 +107,7 @@ pub(super) struct Measured {
 /// Makes a run of this suite, which must come out as expected.
 pub(super) fn run(text: &str) -> Result<Measured, Failure> {
     let out = tempfile::Builder::new().prefix("raftcheck-bench-").tempdir_in(".")?;
-    let suite = suite::read("bench", text.as_bytes(), &[], &suite::vocabulary()).map_err(Failure::harness)?;
+    let suite = suite::read("bench", text.as_bytes(), &[], &suite::registry()).map_err(Failure::harness)?;
     let judged =
         runner().execute(&RunRequest::new(&suite, text, "cargo xtask bench", 1), out.path(), &Silent)?;
     if interrupt::interrupted() {

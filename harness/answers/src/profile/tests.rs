@@ -9,14 +9,14 @@ use std::sync::LazyLock;
 
 use report::Style;
 use report::terminal::columns;
-use suite::Language;
+use suite::{Language, NotTested};
 use util::exit::Exit;
 
 use super::gate::{Baseline, ChangeKind};
 use super::merge::{self, Saved};
 use super::render::Table;
 use super::*;
-use crate::{Control, Failover, NotTested, Numbers};
+use crate::{Control, Failover, Numbers};
 use AnswerVerdict::{NeedsOperator, Safe, Stalls, Unsafe, UnsafeWithoutFault};
 
 fn three_rows() -> Vec<Row> {

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use suite::scenario::{Case, Fitted, ScenarioSource, Unfit};
-use suite::{Replaced, Vocabulary, read_store, vocabulary, with_store};
+use suite::{Registry, Replaced, read_store, registry, with_store};
 
 use super::*;
 
@@ -32,15 +32,15 @@ client:
 "#;
 
 /// The usual words, and the store of this file as [`STORE`].
-fn with(store_file: &str) -> Vocabulary {
+fn with(store_file: &str) -> Registry {
     let store = read_store(STORE, store_file.as_bytes(), Path::new("/here"));
-    with_store(vocabulary(), STORE, store.unwrap_or_else(|problems| panic!("{problems}")))
+    with_store(registry(), STORE, store.unwrap_or_else(|problems| panic!("{problems}")))
 }
 
-fn fit(row: &Row, case: Case, replaced: Replaced<'_>, vocabulary: &Vocabulary) -> Result<Fitted, Unfit> {
+fn fit(row: &Row, case: Case, replaced: Replaced<'_>, registry: &Registry) -> Result<Fitted, Unfit> {
     let source =
         ScenarioSource { file: &row.question, bytes: row.text.as_bytes(), cell: &row.situation.cell, case };
-    scenario::fit(replaced, source, &[], vocabulary)
+    scenario::fit(replaced, source, &[], registry)
 }
 
 /// Fits a row to the store of registers with these further keys.
@@ -50,12 +50,12 @@ fn fit_with(id: &str, keys: &str) -> Result<Fitted, Unfit> {
 }
 
 /// How many questions have a row that fits. No row may have a mistake.
-fn fitting(replaced: Replaced<'_>, vocabulary: &Vocabulary) -> usize {
+fn fitting(replaced: Replaced<'_>, registry: &Registry) -> usize {
     let mut questions = BTreeSet::new();
     for row in rows().unwrap() {
         let ordinary = row.situation.worst_case.as_ref().map(|_| Case::Ordinary);
         for case in ordinary.into_iter().chain([Case::Worst]) {
-            match fit(&row, case, replaced, vocabulary) {
+            match fit(&row, case, replaced, registry) {
                 Ok(_) => drop(questions.insert(row.question.clone())),
                 Err(Unfit::Invalid(problems)) => panic!("{replaced:?}: {problems}"),
                 Err(_) => {}
@@ -73,7 +73,7 @@ fn most_scenarios_fit_a_minimal_store() {
 #[test]
 #[ignore = "slow: fits every scenario to nine stores"]
 fn most_scenarios_fit_any_store() {
-    let usual = vocabulary();
+    let usual = registry();
     // The first start of the bundled node has a command of its own, so it is not crashed. Its members are given by address,
     // and it cannot renew a lease. It has no transactions for the two scenarios on isolation, no old version and no backup.
     assert_eq!(fitting(Replaced::default(), &usual), FILES.len() - 7);

@@ -1,7 +1,7 @@
 //! The verdicts of synthetic observations, and the sentences that they lead to.
 
 use checker::properties::names::{LOST_COMMITS, STALE_READ};
-use suite::Language;
+use suite::{Language, NotTested};
 use util::exit::Exit;
 
 use super::*;
@@ -9,7 +9,6 @@ use crate::answer::{FailingWrites, KeyOutage, NodeReport, Numbers, Outage, Resta
 use crate::observation::ObservedViolation;
 use crate::rows;
 use crate::service::ObservedOutage;
-use judge::NotTested;
 
 const SECOND: u64 = 1_000_000_000;
 
@@ -91,7 +90,7 @@ impl Case {
         decide(
             &mut answer,
             seen,
-            Yardstick {
+            Baseline {
                 situation: &self.situation,
                 failover_ns: self.failover_ns,
                 limit_ms: 5000,

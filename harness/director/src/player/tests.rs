@@ -25,7 +25,7 @@ struct Play {
 impl Play {
     fn new(steps: &str) -> Self {
         let text = format!("version: 1\nname: x\nsystem: {{ use: raftkv, nodes: 3 }}\n{steps}");
-        let suite = suite::read("x.yaml", text.as_bytes(), &[], &suite::vocabulary());
+        let suite = suite::read("x.yaml", text.as_bytes(), &[], &suite::registry());
         let suite = suite.unwrap_or_else(|problems| panic!("{problems}"));
         let player = Player::new(&suite.script.expect("it has steps"), 3, 0, 1);
         let mut play = Self { player, now: 0, commands: Vec::new(), step_log: Vec::new() };

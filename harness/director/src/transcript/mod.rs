@@ -12,7 +12,7 @@ use script::model::{Script, ScriptStep, Verb};
 use stores::system::NodeId;
 use units::duration_text;
 
-use suite::{Problems, Suite, Vocabulary, write};
+use suite::{Problems, Registry, Suite, write};
 
 const FILE: &str = "the session";
 const SECOND_NS: u64 = 1_000_000_000;
@@ -26,7 +26,7 @@ const PAUSE_UNIT_NS: u64 = SECOND_NS / 10;
 /// What the command line says about a session.
 #[derive(Clone, Copy, Debug)]
 pub struct Opening<'a> {
-    /// The name of the store in the vocabulary.
+    /// The name of the store in the registry.
     pub store: &'a str,
     pub nodes: Option<u16>,
     pub spares: u16,
@@ -37,17 +37,17 @@ pub struct Opening<'a> {
 
 impl Opening<'_> {
     /// The suite with which a session begins, and its text. Its one step waits for the cluster.
-    pub fn read(&self, vocabulary: &Vocabulary) -> Result<(Suite, String), Problems> {
-        let store = vocabulary.system(self.store);
+    pub fn read(&self, registry: &Registry) -> Result<(Suite, String), Problems> {
+        let store = registry.system(self.store);
         let nodes = self.nodes.or(store.and_then(|store| store.facts.sizes.first().copied())).unwrap_or(3);
         let plain = format!(
             "version: 1\nname: up\nsystem: {{ use: {}, nodes: {nodes}, spares: {} }}\nchecks: [linearizable]\nsteps: [wait: 1ms]\n",
             write::word(self.store),
             self.spares
         );
-        let Suite { system, quiesce_ns, .. } = suite::read(FILE, plain.as_bytes(), self.sets, vocabulary)?;
+        let Suite { system, quiesce_ns, .. } = suite::read(FILE, plain.as_bytes(), self.sets, registry)?;
         let facts = system.facts();
-        let (word, vocabulary) = system.word_and_vocabulary();
+        let (word, registry) = system.word_and_registry();
         let timeout = duration_text(quiesce_ns.max(TIMEOUT_NS));
         let mut text =
             format!("version: 1\nname: up\nsystem:\n  {}\n", write::system(&system, &word).join("\n  "));
@@ -72,7 +72,7 @@ impl Opening<'_> {
             true => "steps:\n  - { wait: leader, else: [] }\n",
             false => "steps:\n  - assert: running(n1)\n",
         });
-        let mut suite = suite::read(FILE, text.as_bytes(), &[], &vocabulary)?;
+        let mut suite = suite::read(FILE, text.as_bytes(), &[], &registry)?;
         if is_unchecked {
             // No step makes the reads that `converges` needs.
             suite.checks.clear();
@@ -101,7 +101,7 @@ pub struct Played {
 /// The steps of a session so far.
 pub struct Transcript {
     opening: String,
-    vocabulary: Vocabulary,
+    registry: Registry,
     /// The actions of the store file, which are steps too.
     actions: Vec<String>,
     /// The steps that later ones may refer to. The others need not be read again.
@@ -118,7 +118,7 @@ impl Transcript {
         let system = &suite.system;
         Self {
             opening,
-            vocabulary: system.word_and_vocabulary().1,
+            registry: system.word_and_registry().1,
             actions: system.facts().actions().map(|action| action.name.clone()).collect(),
             context: String::new(),
             steps: Vec::new(),
@@ -163,7 +163,7 @@ impl Transcript {
     }
 
     fn script(&self, text: &str) -> Result<Script, Problems> {
-        Ok(suite::read(FILE, text.as_bytes(), &[], &self.vocabulary)?.script.unwrap_or_default())
+        Ok(suite::read(FILE, text.as_bytes(), &[], &self.registry)?.script.unwrap_or_default())
     }
 
     /// The session as the text of a suite. Another run elects other leaders, so interchangeable nodes
@@ -297,7 +297,7 @@ mod tests {
 
     fn transcript() -> Transcript {
         let opening = Opening { store: "raftkv", nodes: None, spares: 0, sets: &[], checks: &[] };
-        let (suite, text) = opening.read(&suite::vocabulary()).unwrap();
+        let (suite, text) = opening.read(&suite::registry()).unwrap();
         Transcript::new(&suite, text)
     }
 

@@ -207,7 +207,7 @@ mod tests {
 
     #[test]
     fn a_store_of_one_node_has_rows_for_its_actions_and_its_recovery() {
-        let mut etcd = Subject::from_store("etcd-gateway", &[], &suite::vocabulary()).unwrap();
+        let mut etcd = Subject::from_store("etcd-gateway", &[], &suite::registry()).unwrap();
         etcd.bases.iter_mut().for_each(|base| base.system.nodes = 1);
         let outline = Offer::new(&etcd).overlaps.outline(&Ledger::default(), &SearchOptions::TUNED.overlaps);
         assert!(["compact", "recovery"].iter().all(|id| outline.unseen().contains(id)), "{outline:?}");
@@ -215,7 +215,7 @@ mod tests {
 
     #[test]
     fn a_store_takes_every_look_and_window_of_its_table_under_quiet_and_busy_loads() {
-        let etcd = Subject::from_store("etcd-gateway", &[], &suite::vocabulary()).unwrap();
+        let etcd = Subject::from_store("etcd-gateway", &[], &suite::registry()).unwrap();
         let etcd = Subject { failover_ns: 1_000_000_000, fails_over: true, ..etcd };
         let (options, layout, nothing) =
             (&SearchOptions::TUNED, Offer::new(&etcd).overlaps, Ledger::default());

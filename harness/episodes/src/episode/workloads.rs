@@ -100,7 +100,7 @@ mod tests {
 
     #[test]
     fn an_episode_has_all_workloads_but_the_avoided_ones_and_each_can_be_taken_alone() {
-        let etcd = Subject::from_store("etcd-gateway", &[], &suite::vocabulary()).unwrap();
+        let etcd = Subject::from_store("etcd-gateway", &[], &suite::registry()).unwrap();
         let etcd = Subject { failover_ns: 1_000_000_000, ..etcd };
         let sets = etcd.bases.iter().find(|base| base.workload.kind == "set").unwrap();
         let guide =
@@ -116,7 +116,7 @@ mod tests {
 
     #[test]
     fn all_workloads_but_locks_share_a_run_and_the_reader_says_why_it_refuses_further_workloads() {
-        let subject = Subject::from_store("raftkv", &[], &suite::vocabulary()).unwrap();
+        let subject = Subject::from_store("raftkv", &[], &suite::registry()).unwrap();
         let guide = Guide { has_all_workloads: true, ..Guide::default() };
         for seed in 0..20 {
             let suite = episode::draw(&subject, seed, &guide, &SearchOptions::TUNED).unwrap().unwrap().suite;

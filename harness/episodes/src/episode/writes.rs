@@ -97,7 +97,7 @@ mod tests {
     use crate::topic::EpisodeTopic;
 
     fn subject(store: &str) -> Subject {
-        let subject = Subject::from_store(store, &[], &suite::vocabulary()).unwrap();
+        let subject = Subject::from_store(store, &[], &suite::registry()).unwrap();
         Subject { failover_ns: 1_000_000_000, fails_over: true, ..subject }
     }
 

@@ -1,9 +1,9 @@
 //! Counts what one episode has tested.
 
 use checker::verdict::counted;
-use judge::{AuditCoverage, Covered, Exercised, NotTested};
+use judge::{AuditCoverage, Covered, Exercised};
 use stores::application::{OWN_INVARIANTS, OWN_LOAD, RETRIES};
-use suite::{FaultPlan, FaultUse, Suite};
+use suite::{FaultPlan, FaultUse, NotTested, Suite};
 
 use super::{
     DELETED_KEYS, EARLIER_FILES, EMPTY_VALUES, FEWER_MEMBERS, LARGE_VALUES, MANY_KEYS, MEMBERS_AFTER_RESTORE,

@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use judge::NotTested;
+use suite::NotTested;
 
 use super::{Item, Topic};
 

@@ -2,13 +2,13 @@
 
 use checker::verdict::counted;
 use events::moment::Moment;
-use judge::{NotTested, Resource};
+use judge::Resource;
 use nemesis::faults::RESTORE_BACKUP;
 use nemesis::traits::{ACTION, FaultClass};
 use rundir::CRASH_AT;
 use stores::application::BACKUPS;
 use stores::facts::{Addressing, Keeps};
-use suite::Problems;
+use suite::{NotTested, Problems};
 use yaml::diagnostics::StoreLack;
 
 use super::{
@@ -119,7 +119,7 @@ impl Scope {
             );
         }
         if let Some(why) = cluster::stalls::NO_BREAKPOINTS {
-            self.exclude_faults(&[cluster::stalls::FAULTS_IN_FUNCTIONS], rundir::Lack::Other, why);
+            self.exclude_faults(&[cluster::stalls::FAULTS_IN_FUNCTIONS], suite::Lack::Other, why);
         }
         self.count(Topic::Faults, "upgrade", 0);
         if subject.old_version().is_none() {

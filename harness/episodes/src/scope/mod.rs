@@ -10,9 +10,8 @@ mod inventory;
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use judge::NotTested;
-use rundir::Lack;
 use serde::{Deserialize, Serialize};
+use suite::{Lack, NotTested};
 
 pub use self::gap::{Gap, Priority};
 
@@ -191,8 +190,8 @@ mod tests {
 
     fn minimal_store() -> Subject {
         let file = suite::read_store_file("kv.yaml", MINIMAL_FILE.as_bytes(), Path::new("/")).unwrap();
-        let vocabulary = suite::with_store(suite::vocabulary(), "kv.yaml", file.description);
-        Subject::from_store("kv.yaml", &[], &vocabulary).unwrap()
+        let registry = suite::with_store(suite::registry(), "kv.yaml", file.description);
+        Subject::from_store("kv.yaml", &[], &registry).unwrap()
     }
 
     fn scope_of(subject: &Subject) -> Scope {
@@ -241,7 +240,7 @@ mod tests {
     #[test]
     fn each_fault_action_and_workload_of_the_registries_is_listed() {
         let built_in = ["raftkv", "etcd-gateway", "nats"];
-        let subjects = built_in.map(|name| Subject::from_store(name, &[], &suite::vocabulary()).unwrap());
+        let subjects = built_in.map(|name| Subject::from_store(name, &[], &suite::registry()).unwrap());
         for subject in subjects.iter().chain([&minimal_store()]) {
             let scope = scope_of(subject);
             let facts = subject.suite().system.facts();

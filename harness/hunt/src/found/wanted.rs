@@ -133,10 +133,10 @@ mod tests {
     fn wanted(store: &str, suite: Option<&str>, sets: &str) -> Wanted {
         let file = "name: kv\nsettings: { log: [info, debug], flags: { default: a+b/c } }\nstart: kv {log} {flags}\nmaelstrom: lin-kv";
         let description = suite::read_store("kv.yaml", file.as_bytes(), "/".as_ref()).unwrap();
-        let vocabulary = suite::with_store(suite::vocabulary(), "kv.yaml", description);
+        let registry = suite::with_store(suite::registry(), "kv.yaml", description);
         let text = format!("version: 1\nname: s\nsystem: {{ use: {store} }}\nsteps: [wait: 1s]");
         let sets: Vec<String> = sets.split_whitespace().map(str::to_owned).collect();
-        Wanted::new(&suite::read("s.yaml", text.as_bytes(), &sets, &vocabulary).unwrap().system, suite, &sets)
+        Wanted::new(&suite::read("s.yaml", text.as_bytes(), &sets, &registry).unwrap().system, suite, &sets)
     }
 
     #[test]

@@ -124,7 +124,7 @@ mod tests {
     use episodes::subject::Subject;
 
     fn nearest(steps: &str, record: &RunRecord) -> Vec<String> {
-        let subject = Subject::from_store("raftkv", &[], &suite::vocabulary()).unwrap();
+        let subject = Subject::from_store("raftkv", &[], &suite::registry()).unwrap();
         let mut suite = subject.suite().clone();
         suite.faults = Some(FaultPlan::of_steps(subject.store.read_steps(steps, &suite.system).unwrap()));
         let gone = if steps.contains("crash-at") { Item::CrashPoint } else { Item::Moment };

@@ -273,7 +273,7 @@ fn with_details(mut review: Review, command: &[&Observation], here: &[&Observati
                 review.nearest.push(substitute.name.clone())
             }
             (None, Some(omission)) => {
-                if let judge::NotTested::NotReached { what } = &omission.reason {
+                if let suite::NotTested::NotReached { what } = &omission.reason {
                     review.unreached = Some(what.clone());
                 }
                 review.omission = Some(omission.clone());

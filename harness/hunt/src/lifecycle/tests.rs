@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use episodes::subject::Subject;
-use judge::{Exercised, Item, NotTested, Omission, Required};
-use suite::Language;
+use judge::{Exercised, Item, Omission, Required};
+use suite::{Language, NotTested};
 use util::exit::Exit;
 
 use super::observation::{FindingRef, Observed, Substitute};
@@ -325,7 +325,7 @@ fn the_passes_of_an_older_release_do_not_add_to_new_ones() {
 #[test]
 fn a_kept_suite_records_its_state_and_keeps_everything_else() {
     let folder = tempfile::tempdir().unwrap();
-    let suite = Subject::from_store("raftkv", &[], &suite::vocabulary()).unwrap().suite().clone();
+    let suite = Subject::from_store("raftkv", &[], &suite::registry()).unwrap().suite().clone();
     let mut kept =
         KeptSuite::new(folder.path().join("crash.yaml").display().to_string(), suite, String::new());
     let required = Some(Required::from_suite(&kept.suite, None));

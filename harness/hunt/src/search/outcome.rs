@@ -9,12 +9,12 @@ use episodes::situations::observed;
 use episodes::strategy::Strategy;
 use episodes::subject::FaultSource;
 use judge::{Judged, RECOVERS, Required};
-use rundir::{Lack, RunRecord};
+use rundir::RunRecord;
 use runs::Control;
 use runs::run_files;
 use runs::run_pool::Rate;
 use runs::workers::{Job, Run};
-use suite::Suite;
+use suite::{Lack, Suite};
 use util::exit::{Exit, Failure};
 use util::files::shown;
 

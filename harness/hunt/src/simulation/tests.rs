@@ -78,7 +78,7 @@ fn hunt(store: Store, options: Options) -> Hunted {
     let mut subject = Subject::from_store(
         "kv.yaml",
         &[],
-        &suite::with_store(suite::vocabulary(), "kv.yaml", file.description),
+        &suite::with_store(suite::registry(), "kv.yaml", file.description),
     )
     .unwrap();
     subject.include(&Vec::from_iter(options.with.iter().map(|name| name.parse().unwrap()))).unwrap();

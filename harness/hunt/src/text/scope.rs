@@ -3,8 +3,7 @@
 use checker::history::visible;
 use episodes::scope::{EARLIER_FILES, Gap, LARGE_VALUES, Scope, Topic};
 use episodes::stored_phrases::translated;
-use judge::NotTested;
-use suite::{Language, localized};
+use suite::{Language, NotTested, localized};
 
 /// The short line of a gap names this many items.
 const NAMED_MAX: usize = 3;

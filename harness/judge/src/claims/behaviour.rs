@@ -234,7 +234,7 @@ mod tests {
             let text = format!(
                 "version: 1\nname: t\nsystem: {{ use: raftkv, nodes: 3 }}\nsteps:\n  - {{ {step}, label: x }}\nexpect: safe\n"
             );
-            let suite = suite::read("t", text.as_bytes(), &[], &suite::vocabulary());
+            let suite = suite::read("t", text.as_bytes(), &[], &suite::registry());
             let suite = suite.unwrap_or_else(|problems| panic!("{problems}"));
             matches!(super::judge(&claim, suite.script.as_ref(), &run), Ok(Verdict::Holds(_)))
         };

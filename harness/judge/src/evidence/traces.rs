@@ -127,7 +127,7 @@ mod tests {
     fn a_spare_host_without_a_process_misses_no_trace_and_one_with_a_process_does() {
         let text = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 2, spares: 1 }\nsteps:\n  - campaign: n1\n\
                     checks: [election-safety]\nexpect: safe\n";
-        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap();
         let out = tempfile::tempdir().unwrap();
         let dir = RunDir::create(out.path(), "s", 1).unwrap();
         dir.write_started(&Started { clock_origin: 0, unix_ns: 0 }).unwrap();

@@ -136,7 +136,7 @@ fn an_injected_error_explains_every_exception_but_a_defect() {
 #[test]
 fn the_calls_of_a_scenario_before_its_first_fault_belong_to_the_control() {
     let text = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nsteps:\n  - put: { key: x, value: 1 }\n  - kill: n1\n";
-    let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+    let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap();
     let taken = [(5, 1), (6, 2)].map(|(line, from)| StepRecord {
         from,
         t: from,

@@ -11,9 +11,9 @@ use nemesis::settings;
 use nemesis::target::Effect;
 use rundir::plan::Plan;
 use rundir::{FaultOutcome, FaultSpan, Nanos, RunRecord, Stage};
-use suite::FaultStep;
+use suite::{FaultStep, NotTested};
 
-use super::{Item, NotTested, Omission};
+use super::{Item, Omission};
 use crate::evidence::RecordedRun;
 
 /// One omission for each kind of fault that the run was to inject, and that never took effect.

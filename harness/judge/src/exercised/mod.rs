@@ -4,7 +4,6 @@
 
 mod clients;
 pub(crate) mod faults;
-mod not_tested;
 mod omission;
 mod required;
 mod situation;
@@ -18,7 +17,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use checker::history::visible;
 use checker::verdict::counted;
 pub use clients::ClientAnswers;
-pub use not_tested::{NotTested, clause};
 pub use omission::{Item, Omission};
 pub use required::{Covered, Required};
 use rundir::plan::Plan;
@@ -28,6 +26,7 @@ use stalls::SymbolLevel;
 use stores::system::NodeId;
 pub(crate) use success::disturbances;
 pub use success::{CallSuccess, FailingCalls};
+use suite::NotTested;
 
 use super::audit::AuditCoverage;
 use super::evidence::RecordedRun;

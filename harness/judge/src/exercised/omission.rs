@@ -5,7 +5,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 use stores::system::NodeId;
 
-use super::NotTested;
+use suite::NotTested;
 
 /// Something that a run can test.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

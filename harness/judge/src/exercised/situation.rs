@@ -10,9 +10,9 @@ use rundir::{Nanos, StepStatus};
 use script::rule::NO_EFFECT;
 use stores::isolation::{Reads, TransactionOptions};
 use stores::system::NodeId;
-use suite::Suite;
+use suite::{NotTested, Suite};
 
-use super::{Item, NotTested, Omission};
+use super::{Item, Omission};
 use crate::evidence::RecordedRun;
 
 /// The first part of the situation that did not come about.
@@ -38,12 +38,12 @@ pub(super) fn omission(suite: &Suite, recorded: &RecordedRun) -> Option<Omission
 pub(super) fn stated_by_steps(recorded: &RecordedRun) -> Option<String> {
     let mut done = recorded.steps.iter().filter(|step| step.came == StepStatus::Done);
     let step = done.find(|step| step.label.as_deref() == Some(NO_EFFECT))?;
-    Some(crate::clause(&step.note.clone().unwrap_or_else(|| step.text())))
+    Some(suite::clause(&step.note.clone().unwrap_or_else(|| step.text())))
 }
 
 fn idle_fault(recorded: &RecordedRun) -> Option<String> {
     recorded.faults.spans.iter().find_map(|span| match &span.undone.as_ref()?.effect {
-        Effect::None(why) => Some(crate::clause(&format!("{} {}: {why}", span.kind, span.target))),
+        Effect::None(why) => Some(suite::clause(&format!("{} {}: {why}", span.kind, span.target))),
         _ => None,
     })
 }

@@ -17,11 +17,11 @@ use rundir::plan::Plan;
 use rundir::{RunRecord, is_between_final_reads};
 use stores::obstacle::excerpt;
 use stores::system::{NodeId, StoreFacts};
-use suite::{CheckUse, Expect, Language, Suite};
+use suite::{CheckUse, Expect, Language, NotTested, Suite};
 use util::exit::Exit;
 
 use super::clients::is_observation;
-use super::{Exercised, Item, NotTested, Omission};
+use super::{Exercised, Item, Omission};
 use crate::evidence::RecordedRun;
 use crate::judged::{Check, Judged};
 use crate::limitations::{self, Effect, Unseen};
@@ -352,7 +352,7 @@ mod tests {
 
     fn suite() -> Suite {
         let text = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nworkload: { kind: register }\nduration: 9s\n";
-        suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap()
+        suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap()
     }
 
     /// A run in which each of ten writes is followed by a read with this outcome.
@@ -396,7 +396,7 @@ mod tests {
             let text = format!(
                 "version: 1\nname: s\nsystem: {{ use: raftkv, nodes: 3 }}\nchecks: [linearizable]\nsteps: [get: {get}]\n"
             );
-            let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+            let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap();
             let refusing = recorded(&Outcome::Failed("no leader".to_owned()));
             why_idle(&suite, &held("linearizable", 20), &refusing).is_some()
         };

@@ -163,7 +163,7 @@ mod tests {
         let text = format!(
             "version: 1\nname: s\nsystem: {{ use: raftkv, nodes: 3 }}\nworkload: {{ kind: register }}\nduration: 9s\nfaults: {faults}\n"
         );
-        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap();
         Plan { demands, ..Plan::draw(suite, "", &[], 1).unwrap() }
     }
 

@@ -62,7 +62,7 @@ fn promise(check: &str) -> &str {
         judge::NODES_STAY_UP => "a node starts after a crash, and keeps running unless a fault kills it",
         judge::AUDIT => "every replica has the acknowledged data, even if no client reads from it",
         judge::COMMAND => "the command that runs beside the faults exits with 0",
-        _ => suite::vocabulary().check(check).map_or("the suite expects this", |check| check.entry.summary),
+        _ => suite::registry().check(check).map_or("the suite expects this", |check| check.entry.summary),
     }
 }
 

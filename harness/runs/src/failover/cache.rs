@@ -108,7 +108,7 @@ mod tests {
         let suite = |system: &str| {
             let text =
                 format!("version: 1\nname: s\nsystem: {{ use: raftkv, {system} }}\nsteps: [kill: n1]\n");
-            suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap()
+            suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap()
         };
         let (usual, larger, mut faster) = (suite("nodes: 3"), suite("nodes: 5"), suite("nodes: 3"));
         faster.system.speed = 5;

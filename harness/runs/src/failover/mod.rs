@@ -177,7 +177,7 @@ impl<'a> Request<'a> {
     /// No further sample is begun after a violation or a sample without a time.
     fn take_samples(&self, fault: &FaultUse) -> Result<Vec<Sample>, Failure> {
         let suite = sample::suite(self.run.suite, fault, self.timeout_ns);
-        let text = suite::write::suite(&suite, &suite.system.word_and_vocabulary().0);
+        let text = suite::write::suite(&suite, &suite.system.word_and_registry().0);
         let samples: Mutex<Vec<Sample>> = Mutex::default();
         let lock = || samples.lock();
         let has_enough = || {

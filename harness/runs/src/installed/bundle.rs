@@ -30,7 +30,7 @@ pub(super) struct Bundle {
 
 /// The store file, the small files that it names, and those that they import.
 pub(super) fn needed(store: &Description, system: &SystemUse) -> Bundle {
-    let word = system.word_and_vocabulary().0;
+    let word = system.word_and_registry().0;
     let path = Path::new(&word);
     let own = if path.is_absolute() { path.file_name() } else { None };
     let Some(own) = own else {
@@ -232,9 +232,9 @@ mod tests {
         std::os::unix::fs::symlink(concat!(env!("CARGO_MANIFEST_DIR"), "/Cargo.toml"), folder.join("link"))
             .unwrap();
         let store = suite::read_store("kv.yaml", store.as_bytes(), &folder).unwrap();
-        let vocabulary = suite::with_store(suite::vocabulary(), "./kv.yaml", store.clone());
+        let registry = suite::with_store(suite::registry(), "./kv.yaml", store.clone());
         let text = "version: 1\nname: s\nsystem: { use: ./kv.yaml }\nsteps: [kill: n1]\n";
-        let system = suite::read("s.yaml", text.as_bytes(), &[], &vocabulary).unwrap().system;
+        let system = suite::read("s.yaml", text.as_bytes(), &[], &registry).unwrap().system;
         let carried = ["conf/a.conf", "helper.py", "kv.yaml", "node.py", "pkg/log.py"];
         let bundle = needed(&store, &system);
         assert_eq!(bundle.files, carried.map(PathBuf::from).into());

@@ -276,7 +276,7 @@ mod tests {
     #[test]
     fn the_bundled_node_is_the_program_itself() {
         let text = "version: 1\nname: s\nsystem: { use: raftkv }\nsteps: [kill: n1]\n";
-        let system = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap().system;
+        let system = suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap().system;
         let of_program = |bytes: &[u8]| {
             let program = tempfile::NamedTempFile::new().unwrap();
             std::fs::write(&program, bytes).unwrap();

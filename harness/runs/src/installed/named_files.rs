@@ -140,11 +140,9 @@ mod tests {
             fs::write(folder.join(name), text).unwrap();
         }
         let store = suite::read_store("kv.yaml", STORE.as_bytes(), &folder).unwrap();
-        let vocabulary = suite::with_store(suite::vocabulary(), "./kv.yaml", store);
+        let registry = suite::with_store(suite::registry(), "./kv.yaml", store);
         let text = "version: 1\nname: s\nsystem: { use: ./kv.yaml }\nsteps: [kill: n1]\n";
-        checksum_of_store(&suite::read("s.yaml", text.as_bytes(), &[], &vocabulary).unwrap().system, &|_| {
-            false
-        })
+        checksum_of_store(&suite::read("s.yaml", text.as_bytes(), &[], &registry).unwrap().system, &|_| false)
     }
 
     #[test]

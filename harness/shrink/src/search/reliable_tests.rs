@@ -120,7 +120,7 @@ fn reproduced(steps: &str, bug: Bug, seconds: u64) -> Vec<Reproduced> {
 }
 
 fn reproduced_as(is_only_finding: bool, steps: &str, bug: Bug, seconds: u64) -> Vec<Reproduced> {
-    let mut subject = Subject::from_store("raftkv", &[], &suite::vocabulary()).unwrap();
+    let mut subject = Subject::from_store("raftkv", &[], &suite::registry()).unwrap();
     subject.include(&["stall-thread".parse().unwrap()]).unwrap();
     let steps = subject.store.read_steps(steps, &subject.suite().system).unwrap();
     let suite = Suite { faults: Some(FaultPlan::of_steps(steps)), ..subject.suite().clone() };

@@ -16,7 +16,7 @@ use super::system::SystemSection;
 use super::workload::WorkloadSection;
 use super::{named, unknown};
 use crate::diagnostics::{Diagnostic, Diagnostics, StoreLack};
-use crate::entries::{CheckEntry, EvidenceSource, Vocabulary, WorkloadEntry};
+use crate::entries::{CheckEntry, EvidenceSource, Registry, WorkloadEntry};
 use crate::fields::{Fields, items};
 use crate::model::{CheckUse, Expect, FaultPlan, FaultUse, Suite};
 use crate::settings::{self, LocatedSettings, Scope};
@@ -104,7 +104,7 @@ pub(super) fn read(
     finish: Finish,
     system: &SystemSection<'_>,
     workload: &WorkloadSection<'_>,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> Option<Vec<CheckUse>> {
     let (workload, also, options) = (workload.entry, &workload.also, workload.transaction_options);
@@ -138,7 +138,7 @@ pub(super) fn read(
         if fits(names::TOTAL_BALANCE) {
             refuse_bank_at_weak_level(suite, system, options, out);
         }
-        let checks = all_that_fit(system, finish, &fits, options, vocabulary, out);
+        let checks = all_that_fit(system, finish, &fits, options, registry, out);
         return if !workloads.is_empty() || scripted == HasSteps::Yes { checks } else { None };
     };
     let before = out.len();
@@ -151,7 +151,7 @@ pub(super) fn read(
     }
     let mut checks: Vec<CheckUse> = Vec::new();
     for item in list {
-        let Some(check) = check(item, system, &workloads, options, vocabulary, out) else { continue };
+        let Some(check) = check(item, system, &workloads, options, registry, out) else { continue };
         if checks.iter().any(|known| known.check == check.check) {
             let message = format!("the check `{}` stands here twice", check.check);
             out.push(Diagnostic::new(item.place.clone(), message).label("again here"));
@@ -220,7 +220,7 @@ pub(super) fn refuse_misfits(
     root: &YamlNode,
     script: &Script,
     workload: Option<&WorkloadEntry>,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) {
     // The checks of all other workloads would take an expired lease for a lost write.
@@ -240,7 +240,7 @@ pub(super) fn refuse_misfits(
             label: "it would take that for a lost write",
             help: "judge it by checks of the traces, such as `state-machine-safety`",
         };
-        let of_history = |name: &str| vocabulary.check(name).is_some_and(CheckEntry::is_of_history);
+        let of_history = |name: &str| registry.check(name).is_some_and(CheckEntry::is_of_history);
         refuse(root, &misfit, &of_history, out);
     }
     if script.locks() {
@@ -275,14 +275,14 @@ pub(super) fn warn_of_undecided(
     root: &YamlNode,
     script: &Script,
     expect: &Expect,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) {
     let (Some(entry), Finish::AsIs) = (super::matrix::entry(root, "checks"), script.finish) else { return };
     for item in items(&entry.value) {
         let Some(name) = name_of(item) else { continue };
         let needs_reads =
-            vocabulary.check(name).is_some_and(|check| check.evidence == EvidenceSource::FinalReads);
+            registry.check(name).is_some_and(|check| check.evidence == EvidenceSource::FinalReads);
         let decides =
             matches!(expect, Expect::Violates(names) if names.iter().all(|violated| violated != name));
         if needs_reads && !decides {
@@ -310,7 +310,7 @@ fn all_that_fit(
     finish: Finish,
     fits_model: &dyn Fn(&str) -> bool,
     options: TransactionOptions,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> Option<Vec<CheckUse>> {
     let (facts, nodes) = (system.facts()?, system.nodes?);
@@ -329,7 +329,7 @@ fn all_that_fit(
         }
     };
     let mut checks = Vec::new();
-    for check in vocabulary.checks.iter().filter(fits) {
+    for check in registry.checks.iter().filter(fits) {
         let place = super::SourceSpan::file(0..0);
         let mut fields = Fields::none(format!("`{}`", check.entry.name), place);
         let mut settings = settings::read(check.entry.settings, &mut fields, &Scope::default(), out)?.params;
@@ -370,12 +370,12 @@ fn check(
     system: &SystemSection<'_>,
     workloads: &[&WorkloadEntry],
     options: TransactionOptions,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> Option<CheckUse> {
     let named = named(node, "check", "- linearizable: { timeout: 60s }", out)?;
-    let Some(found) = vocabulary.check(named.name) else {
-        out.push(unknown(named.place, "check", named.name, &names(vocabulary)));
+    let Some(found) = registry.check(named.name) else {
+        out.push(unknown(named.place, "check", named.name, &names(registry)));
         return None;
     };
     let misfit = match found.evidence {
@@ -413,6 +413,6 @@ fn check(
     Some(CheckUse { check: named.name.to_owned(), named: true, timeout_ns: timeout?.ns, settings: params })
 }
 
-pub(super) fn names(vocabulary: &Vocabulary) -> Vec<&'static str> {
-    vocabulary.checks.iter().map(|check| check.entry.name).collect()
+pub(super) fn names(registry: &Registry) -> Vec<&'static str> {
+    registry.checks.iter().map(|check| check.entry.name).collect()
 }

@@ -12,7 +12,7 @@ use crate::claim::{
     Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, ProgressKind, RunSection, When,
 };
 use crate::diagnostics::{Diagnostic, Diagnostics};
-use crate::entries::Vocabulary;
+use crate::entries::Registry;
 use crate::fields::{Fields, items, scalar};
 use crate::model::{CheckUse, Expect};
 use crate::scalars;
@@ -26,7 +26,7 @@ pub(super) struct ExpectContext<'c> {
     pub(super) checks: Option<&'c [CheckUse]>,
     pub(super) audit: Option<&'c AuditUse>,
     pub(super) system: &'c SystemSection<'c>,
-    pub(super) vocabulary: &'c Vocabulary,
+    pub(super) registry: &'c Registry,
     /// The other cells of the matrix; none outside of one.
     pub(super) others: &'c [&'c str],
     /// The labels of the steps; `None` where those could not be read.
@@ -51,7 +51,7 @@ pub(super) fn read(
             let help = "write `expect: safe` or `expect: { violates: [linearizable] }`";
             let mut diagnostic = Diagnostic::new(entry.value.place.clone(), message);
             if let YamlValue::Scalar(scalar) = found
-                && context.vocabulary.check(&scalar.text).is_some()
+                && context.registry.check(&scalar.text).is_some()
             {
                 diagnostic = diagnostic.label("this is a check, so it belongs in `checks`");
             }
@@ -255,8 +255,8 @@ fn of_node(
     out: &mut Diagnostics,
 ) -> Option<String> {
     let text = &scalar(&entry.value, "a node such as `n1`", out)?.text;
-    let measures = &context.vocabulary.measures;
-    if context.vocabulary.measure(measure).is_some_and(|measure| !measure.of_nodes) {
+    let measures = &context.registry.measures;
+    if context.registry.measure(measure).is_some_and(|measure| !measure.of_nodes) {
         let known: Vec<&str> =
             measures.iter().filter(|measure| measure.of_nodes).map(|measure| measure.name).collect();
         let message = format!("`{measure}` is one number of a whole run, and not of a node");
@@ -274,7 +274,7 @@ fn measured(
 ) -> Option<(String, String)> {
     let text = &scalar(&entry.value, "a measure such as `latency.p99`", out)?.text;
     let named = |name: &str, aggregate: &str| format!("{name}.{aggregate}");
-    let measures = context.vocabulary.measures.iter();
+    let measures = context.registry.measures.iter();
     let known: Vec<String> = measures
         .flat_map(|measure| measure.aggregates.iter().map(|(aggregate, _)| named(measure.name, aggregate)))
         .collect();
@@ -356,7 +356,7 @@ fn behaviour(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics
 }
 
 fn violated(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<Vec<String>> {
-    let ExpectContext { checks, vocabulary, audit, .. } = *context;
+    let ExpectContext { checks, registry, audit, .. } = *context;
     let before = out.len();
     let mut violated: Vec<String> = Vec::new();
     for item in items(node) {
@@ -369,8 +369,8 @@ fn violated(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics)
                 let message = "`audit` is expected to be violated, but the suite has none";
                 out.push(Diagnostic::new(item.place.clone(), message).help("add `audit: {}` to the suite"));
             }
-        } else if vocabulary.check(name).is_none() {
-            out.push(unknown(&item.place, "check", name, &checks::names(vocabulary)));
+        } else if registry.check(name).is_none() {
+            out.push(unknown(&item.place, "check", name, &checks::names(registry)));
         } else if let Some(checks) = checks.filter(|checks| checks.iter().all(|check| check.check != name)) {
             let message = format!("`{name}` is expected to be violated, but it is not among the checks");
             let judged: Vec<&str> = checks.iter().map(|check| check.check.as_str()).collect();

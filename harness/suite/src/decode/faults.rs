@@ -13,7 +13,7 @@ use stores::system::NodeId;
 use super::system::SystemSection;
 use super::{Named, misfit, moments, named, unknown, writes};
 use crate::diagnostics::{Diagnostic, Diagnostics, ExpectedKind, SourceSpan};
-use crate::entries::{FaultEntry, Vocabulary};
+use crate::entries::{FaultEntry, Registry};
 use crate::fields::{Fields, scalar};
 use crate::model::{FaultOrder, FaultPlan, FaultStep, FaultUse, SEED, WHEN};
 use crate::scalars;
@@ -47,7 +47,7 @@ impl FaultsSection {
 pub(super) fn read(
     suite: &mut Fields<'_>,
     system: &SystemSection<'_>,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> FaultsSection {
     let Some(entry) = suite.take("faults") else {
@@ -61,7 +61,7 @@ pub(super) fn read(
             let repeat =
                 moments::number(&mut fields, "repeat", 1, moments::REPEAT_MAX, out).unwrap_or(1) as u32;
             let ends_early = fields.take("end").is_some_and(|entry| ends_early(&entry.value, out));
-            steps(&entry.value, system, vocabulary, out).map(|steps| FaultPlan {
+            steps(&entry.value, system, registry, out).map(|steps| FaultPlan {
                 repeat,
                 ends_early,
                 ..FaultPlan::of_steps(steps)
@@ -71,7 +71,7 @@ pub(super) fn read(
             faults.every =
                 fields.require("every", "every: 2s..5s", out).and_then(|entry| every(&entry.value, out));
             let mix = fields.require("mix", "mix: [{ kill: { target: leader } }]", out);
-            let mix = mix.and_then(|entry| mix_of(&entry.value, system, vocabulary, out));
+            let mix = mix.and_then(|entry| mix_of(&entry.value, system, registry, out));
             let order =
                 fields.take("order").map_or(Some(FaultOrder::Random), |entry| order(&entry.value, out));
             faults.every.as_ref().zip(mix).zip(order).map(|(((every_ns, _), mix), order)| FaultPlan {
@@ -86,7 +86,7 @@ pub(super) fn read(
         super::time(&mut fields, "within", Some("0s"), out).map(|time| time.ns).filter(|ns| *ns > 0);
     let permanent = fields
         .take("permanent")
-        .and_then(|entry| fault_in(Place::Steps { has_actor: false }, &entry.value, system, vocabulary, out));
+        .and_then(|entry| fault_in(Place::Steps { has_actor: false }, &entry.value, system, registry, out));
     fields.finish(out);
     faults.value = plan.map(|plan| Some(FaultPlan { within_ns, permanent, ..plan }));
     faults
@@ -108,7 +108,7 @@ pub(super) enum Place {
 fn steps(
     node: &YamlNode,
     system: &SystemSection<'_>,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> Option<Vec<FaultStep>> {
     let items = match &node.value {
@@ -142,15 +142,15 @@ fn steps(
                     step
                 }
                 Some((name, value)) if is_action(name) && has_settings(value) => {
-                    fault_in(Place::Steps { has_actor }, item, system, vocabulary, out).map(FaultStep::Fault)
+                    fault_in(Place::Steps { has_actor }, item, system, registry, out).map(FaultStep::Fault)
                 }
                 Some(("after", value)) => moments::moment(value, system, out).map(FaultStep::After),
-                Some(("heal", value)) => healed_kinds(value, vocabulary, out).map(FaultStep::Heal),
+                Some(("heal", value)) => healed_kinds(value, registry, out).map(FaultStep::Heal),
                 _ => match only_entry.and_then(|entry| Some((writes::kind(&entry.key)?, entry))) {
                     Some((kind, entry)) if !is_action(kind.name) => {
                         writes::read(kind, entry, has_actor, system, out).map(FaultStep::Writes)
                     }
-                    _ => fault_in(Place::Steps { has_actor }, item, system, vocabulary, out)
+                    _ => fault_in(Place::Steps { has_actor }, item, system, registry, out)
                         .map(FaultStep::Fault),
                 },
             }
@@ -160,16 +160,16 @@ fn steps(
 }
 
 /// Reads the value of `heal`: the name of a fault, or a list of them.
-fn healed_kinds(node: &YamlNode, vocabulary: &Vocabulary, out: &mut Diagnostics) -> Option<Vec<String>> {
+fn healed_kinds(node: &YamlNode, registry: &Registry, out: &mut Diagnostics) -> Option<Vec<String>> {
     let items = match &node.value {
         YamlValue::List(items) if !items.is_empty() => &items[..],
         _ => std::slice::from_ref(node),
     };
     let mut kind = |item: &YamlNode| {
         let name = &scalar(item, "the name of a fault, such as `partition`", out)?.text;
-        let found = vocabulary.fault(name).map(|fault| fault.entry.name.to_owned());
+        let found = registry.fault(name).map(|fault| fault.entry.name.to_owned());
         if found.is_none() {
-            let names: Vec<&str> = vocabulary.faults.iter().map(|fault| fault.entry.name).collect();
+            let names: Vec<&str> = registry.faults.iter().map(|fault| fault.entry.name).collect();
             out.push(unknown(&item.place, "fault", name, &names));
         }
         found
@@ -216,7 +216,7 @@ fn ends_early(node: &YamlNode, out: &mut Diagnostics) -> bool {
 fn mix_of(
     node: &YamlNode,
     system: &SystemSection<'_>,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> Option<Vec<FaultUse>> {
     let YamlValue::List(items) = &node.value else {
@@ -235,9 +235,9 @@ fn mix_of(
         );
         return None;
     }
-    let read: Vec<Option<FaultUse>> = items.iter().map(|item| fault(item, system, vocabulary, out)).collect();
+    let read: Vec<Option<FaultUse>> = items.iter().map(|item| fault(item, system, registry, out)).collect();
     let read = read.into_iter().collect::<Option<Vec<FaultUse>>>()?;
-    let spare = |used: &FaultUse| (vocabulary.fault(&used.fault)?.needs)(&used.settings).spare;
+    let spare = |used: &FaultUse| (registry.fault(&used.fault)?.needs)(&used.settings).spare;
     let uses: BTreeSet<Spare> = read.iter().filter_map(spare).collect();
     if uses.len() > 1 {
         let message = "a spare host is either for twins or for new members, and this mix has both";
@@ -251,21 +251,21 @@ fn mix_of(
 pub(crate) fn fault(
     node: &YamlNode,
     system: &SystemSection<'_>,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> Option<FaultUse> {
-    fault_in(Place::Mix, node, system, vocabulary, out)
+    fault_in(Place::Mix, node, system, registry, out)
 }
 
 fn fault_in(
     place: Place,
     node: &YamlNode,
     system: &SystemSection<'_>,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> Option<FaultUse> {
     let named = named(node, "fault", "- kill: { target: leader }", out)?;
-    named_fault(place, &named, system, vocabulary, out)
+    named_fault(place, &named, system, registry, out)
 }
 
 /// Reads a fault of the registry, in any of the three notations.
@@ -273,14 +273,13 @@ pub(super) fn named_fault(
     place: Place,
     named: &Named<'_>,
     system: &SystemSection<'_>,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> Option<FaultUse> {
     let actions = || system.entry.into_iter().flat_map(|system| system.facts.actions());
-    let is_action =
-        vocabulary.fault(named.name).is_none() && actions().any(|action| action.name == named.name);
-    let Some(found) = vocabulary.fault(if is_action { ACTION } else { named.name }) else {
-        let faults = vocabulary.faults.iter().map(|fault| fault.entry.name);
+    let is_action = registry.fault(named.name).is_none() && actions().any(|action| action.name == named.name);
+    let Some(found) = registry.fault(if is_action { ACTION } else { named.name }) else {
+        let faults = registry.faults.iter().map(|fault| fault.entry.name);
         let mut names: Vec<&str> = faults.chain(actions().map(|action| &*action.name)).collect();
         // A step of writes with its right name and without a map of settings also comes here, and must not be suggested.
         let steps = crate::writes::KINDS.iter().map(|kind| kind.name).filter(|name| *name != named.name);

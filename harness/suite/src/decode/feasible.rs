@@ -9,7 +9,7 @@ use units::duration_text;
 
 use super::{Bound, FaultsSection, Rate, SectionPresence, Timed};
 use crate::diagnostics::{Diagnostic, Diagnostics};
-use crate::entries::{CountCeiling, Vocabulary};
+use crate::entries::{CountCeiling, Registry};
 use crate::model::BoundComparison;
 
 /// The readable parts of a suite that have to fit together.
@@ -22,7 +22,7 @@ pub(super) struct Draft<'d> {
     pub(super) quiesce: Option<&'d Timed>,
     pub(super) faults: &'d FaultsSection,
     pub(super) bounds: &'d [Bound],
-    pub(super) vocabulary: &'d Vocabulary,
+    pub(super) registry: &'d Registry,
 }
 
 /// Reports the thresholds and durations that no run of the suite could satisfy.
@@ -30,7 +30,7 @@ pub(super) fn judge(draft: &Draft<'_>, out: &mut Diagnostics) {
     quiesce_covers_calls(draft, out);
     faults_fit(draft, out);
     for bound in draft.bounds.iter().filter(|bound| bound.threshold.aggregate == "count") {
-        let measure = draft.vocabulary.measure(&bound.threshold.measure);
+        let measure = draft.registry.measure(&bound.threshold.measure);
         let reachable = match measure.map(|measure| measure.ceiling) {
             Some(CountCeiling::Calls) => calls(draft),
             Some(CountCeiling::Faults) => faults(draft),

@@ -5,22 +5,22 @@
 use super::faults;
 use super::system::SystemSection;
 use crate::diagnostics::{Diagnostics, Problems};
-use crate::entries::Vocabulary;
+use crate::entries::Registry;
 use crate::fields::{Fields, items, scalar};
 use crate::model::{FaultStep, SystemUse};
 use crate::tree::{self, YamlValue};
 
-/// Reads entries of `faults: steps`, with commas between them. `store` is the word of the system in the vocabulary.
+/// Reads entries of `faults: steps`, with commas between them. `store` is the word of the system in the registry.
 pub fn read_steps(
     steps: &str,
     system: &SystemUse,
     store: &str,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
 ) -> Result<Vec<FaultStep>, Problems> {
     const FILE: &str = "the steps";
     let section = SystemSection {
         value: Some(system.clone()),
-        entry: vocabulary.system(store),
+        entry: registry.system(store),
         nodes: Some(system.nodes),
         spares: system.spares,
     };
@@ -28,7 +28,7 @@ pub fn read_steps(
     let mut out = Diagnostics::default();
     let plan = tree::parse(&source, &mut out).and_then(|root| {
         let mut fields = Fields::new(&root, FILE, &mut out)?;
-        faults::read(&mut fields, &section, vocabulary, &mut out).value?
+        faults::read(&mut fields, &section, registry, &mut out).value?
     });
     match plan {
         Some(plan) if out.is_empty() => out.into_warnings(FILE, &source, &[]).map_or(Ok(plan.steps), Err),

@@ -44,7 +44,7 @@ pub(super) use workload::{CLIENTS, CLIENTS_MAX, OP_TIMEOUT, RATE, RATE_MAX, Rate
 pub(super) use yaml::words::{DIRECTORY_NAMES, names_a_directory};
 
 use super::diagnostics::{Diagnostic, Diagnostics, ExpectedKind, SourceSpan};
-use super::entries::Vocabulary;
+use super::entries::Registry;
 use super::fields::{Fields, scalar};
 use super::model::Suite;
 use super::question::Question;
@@ -78,26 +78,26 @@ pub(super) type DecodedFile = (Option<Question>, Vec<Suite>);
 pub(super) fn file(
     root: &YamlNode,
     sets: &[String],
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> Option<DecodedFile> {
     let question = question::read(matrix::entry(root, "question"), out);
     let Some(matrix) = matrix::entry(root, "matrix") else {
         let filled = yaml::template::CellValues::none().fill_in(root, out).map(|(filled, _)| filled);
-        let suite = suite(filled.as_ref().unwrap_or(root), sets, &[], vocabulary, out);
+        let suite = suite(filled.as_ref().unwrap_or(root), sets, &[], registry, out);
         return Some((question?, vec![suite?]));
     };
     let cells = matrix::read(root, matrix, out);
     matrix::refuse_sets(matrix, sets, out);
     if cells.is_empty() {
         // Still report the other mistakes. They do not depend on the cells.
-        suite(root, sets, &[], vocabulary, out);
+        suite(root, sets, &[], registry, out);
         return None;
     }
     let read = |cell: &matrix::Cell| {
         let mark = out.len();
         let others: Vec<&str> = matrix::names(matrix).into_iter().filter(|name| *name != cell.name).collect();
-        let suite = suite(&cell.root, sets, &others, vocabulary, out);
+        let suite = suite(&cell.root, sets, &others, registry, out);
         out.annotate(mark, &cell.notes);
         suite.map(|suite| Suite { cell: Some(cell.name.clone()), ..suite })
     };
@@ -127,19 +127,19 @@ fn suite(
     root: &YamlNode,
     sets: &[String],
     others: &[&str],
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> Option<Suite> {
     let mut fields = Fields::new(root, "the suite", out)?;
     let scripted = steps::scripted(root);
     let version = version(&mut fields, out);
     let name = name(&mut fields, out);
-    let system = system::read(&mut fields, sets, vocabulary, out);
-    let steps = steps::read(&mut fields, scripted, &system, vocabulary, out);
-    let mut workload = workload::read(&mut fields, scripted, &system, vocabulary, out);
+    let system = system::read(&mut fields, sets, registry, out);
+    let steps = steps::read(&mut fields, scripted, &system, registry, out);
+    let mut workload = workload::read(&mut fields, scripted, &system, registry, out);
     let (warm_up, quiesce) = default_times(scripted, &system);
     let warm_up = time(&mut fields, "warm-up", Some(warm_up), out);
-    let (duration, faults) = duration_and_faults(root, &mut fields, &system, vocabulary, out);
+    let (duration, faults) = duration_and_faults(root, &mut fields, &system, registry, out);
     let script = steps.value.as_ref().and_then(Option::as_ref);
     let of_workload = workload.op_timeout.as_ref().map(|timeout| timeout.ns);
     let quiesce =
@@ -147,21 +147,21 @@ fn suite(
     exercise::wait_as_maelstrom(root, &system, quiesce.as_ref(), &mut workload);
     script.into_iter().for_each(|script| workload.come_after(script));
     let finish = script.map_or(Finish::Heal, |script| script.finish);
-    let checks = checks::read(&mut fields, scripted, finish, &system, &workload, vocabulary, out);
-    script.inspect(|script| checks::refuse_misfits(root, script, workload.entry, vocabulary, out));
+    let checks = checks::read(&mut fields, scripted, finish, &system, &workload, registry, out);
+    script.inspect(|script| checks::refuse_misfits(root, script, workload.entry, registry, out));
     let audit = audit::read(root, &mut fields, scripted, &system, &workload, &faults, out);
-    let thresholds = thresholds::read(&mut fields, scripted, faults.given, vocabulary, out);
+    let thresholds = thresholds::read(&mut fields, scripted, faults.given, registry, out);
     let context = expect::ExpectContext {
         checks: checks.as_deref(),
         audit: audit.as_ref(),
         system: &system,
-        vocabulary,
+        registry,
         others,
         labels: steps.labels(),
     };
     let expect = expect::read(&mut fields, &context, out);
     if let (Some(script), Some(expect)) = (script, &expect) {
-        checks::warn_of_undecided(root, script, expect, vocabulary, out);
+        checks::warn_of_undecided(root, script, expect, registry, out);
     }
     let stretch = flag(&mut fields, "stretch", out);
     let needs_answered_retry = flag(&mut fields, "needs-answered-retry", out);
@@ -176,7 +176,7 @@ fn suite(
         quiesce: quiesce.as_ref(),
         faults: &faults,
         bounds: thresholds.as_deref().unwrap_or_default(),
-        vocabulary,
+        registry,
     };
     if scripted == HasSteps::No {
         feasible::judge(&draft, out);
@@ -222,19 +222,19 @@ fn duration_and_faults(
     root: &YamlNode,
     fields: &mut Fields<'_>,
     system: &system::SystemSection<'_>,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> (Option<Timed>, FaultsSection) {
     match steps::scripted(root) {
         HasSteps::No => {
             let duration = time(fields, "duration", None, out);
-            (duration, faults::read(fields, system, vocabulary, out))
+            (duration, faults::read(fields, system, registry, out))
         }
         HasSteps::Yes => {
             steps::refuse(root, out);
             fields.take("duration");
             let faults = if steps::has_first_start_faults(root) {
-                faults::read(fields, system, vocabulary, out)
+                faults::read(fields, system, registry, out)
             } else {
                 fields.take("faults");
                 FaultsSection::none()
@@ -393,7 +393,7 @@ fn named<'n>(node: &'n YamlNode, what: &str, example: &str, out: &mut Diagnostic
     }
 }
 
-/// A name that the vocabulary does not have.
+/// A name that the registry does not have.
 pub fn unknown(place: &SourceSpan, what: &str, name: &str, known: &[&str]) -> Diagnostic {
     if name.contains(',') && name.split(',').all(|name| known.contains(&name.trim())) {
         let message = format!("this is one text, and no list of {what}s");

@@ -8,7 +8,7 @@ use util::suggest;
 
 use super::{misfit, programs, unknown};
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan, SourceText};
-use crate::entries::{RuleBook, SystemEntry, Vocabulary};
+use crate::entries::{Registry, RuleBook, SystemEntry};
 use crate::fields::{Fields, scalar};
 use crate::model::{DataPlace, RuleUse, SystemUse};
 use crate::settings::{self, Scope, malformed};
@@ -55,7 +55,7 @@ impl SystemSection<'_> {
 pub(super) fn read<'v>(
     suite: &mut Fields<'_>,
     sets: &[String],
-    vocabulary: &'v Vocabulary,
+    registry: &'v Registry,
     out: &mut Diagnostics,
 ) -> SystemSection<'v> {
     let mut system = SystemSection::default();
@@ -69,7 +69,7 @@ pub(super) fn read<'v>(
     let Some(fields) = Fields::new(&entry.value, "`system`", out) else { return system };
     let mut fields = fields.at(entry.key_place.clone());
     let used = fields.require("use", "use: raftkv", out);
-    system.entry = used.and_then(|used| lookup(&used.value, vocabulary, out));
+    system.entry = used.and_then(|used| lookup(&used.value, registry, out));
     system.nodes = nodes(&mut fields, system.entry, out);
     let spares = spares(&mut fields, system.nodes, out);
     system.spares = spares.unwrap_or(0);
@@ -125,11 +125,11 @@ pub fn speed(text: &str) -> Result<u32, units::UnitError> {
         .ok_or_else(|| units::UnitError::because("a speed is a whole number from 1x to 50x"))
 }
 
-fn lookup<'v>(node: &YamlNode, vocabulary: &'v Vocabulary, out: &mut Diagnostics) -> Option<&'v SystemEntry> {
+fn lookup<'v>(node: &YamlNode, registry: &'v Registry, out: &mut Diagnostics) -> Option<&'v SystemEntry> {
     let name = &scalar(node, "the name of a system", out)?.text;
-    let found = vocabulary.system(name);
+    let found = registry.system(name);
     if found.is_none() {
-        let known: Vec<&str> = vocabulary.systems.iter().map(|system| system.entry.name).collect();
+        let known: Vec<&str> = registry.systems.iter().map(|system| system.entry.name).collect();
         out.push(unknown(&node.place, "system", name, &known));
     }
     found
@@ -317,8 +317,8 @@ fn rule(
 pub(crate) fn only_system(
     root: &YamlNode,
     sets: &[String],
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> Option<SystemUse> {
-    read(&mut Fields::new(root, "the suite", out)?, sets, vocabulary, out).value
+    read(&mut Fields::new(root, "the suite", out)?, sets, registry, out).value
 }

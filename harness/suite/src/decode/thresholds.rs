@@ -6,7 +6,7 @@ use super::faults::SectionPresence;
 use super::steps::HasSteps;
 use super::unknown;
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
-use crate::entries::{MeasureEntry, Unit, Vocabulary};
+use crate::entries::{MeasureEntry, Registry, Unit};
 use crate::fields::{Fields, items, scalar};
 use crate::model::Threshold;
 use crate::scalars;
@@ -26,7 +26,7 @@ pub(super) fn read(
     suite: &mut Fields<'_>,
     scripted: HasSteps,
     faults: SectionPresence,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> Option<Vec<Bound>> {
     let before = out.len();
@@ -41,8 +41,8 @@ pub(super) fn read(
             return None;
         };
         for entry in entries {
-            let Some(measure) = vocabulary.measure(&entry.key) else {
-                let known: Vec<&str> = vocabulary.measures.iter().map(|measure| measure.name).collect();
+            let Some(measure) = registry.measure(&entry.key) else {
+                let known: Vec<&str> = registry.measures.iter().map(|measure| measure.name).collect();
                 out.push(unknown(&entry.key_place, "measure", &entry.key, &known));
                 continue;
             };
@@ -51,7 +51,7 @@ pub(super) fn read(
             bounds.extend(read.collect::<Vec<_>>());
         }
     }
-    for measure in vocabulary.measures.iter().filter(|measure| !given.contains(&measure.name)) {
+    for measure in registry.measures.iter().filter(|measure| !given.contains(&measure.name)) {
         // If all steps succeeded, enough has happened.
         let held =
             scripted == HasSteps::No && (faults == SectionPresence::Yes || measure.ceiling != OF_FAULTS);

@@ -9,7 +9,7 @@ use super::steps::HasSteps;
 use super::system::SystemSection;
 use super::{Timed, known, misfit, unknown};
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan, StoreLack};
-use crate::entries::{Vocabulary, WorkloadEntry};
+use crate::entries::{Registry, WorkloadEntry};
 use crate::fields::{Fields, items, scalar};
 use crate::model::{SCRIPTED, WorkloadUse};
 use crate::scalars;
@@ -54,7 +54,7 @@ impl<'v> WorkloadSection<'v> {
         also: &MapEntry,
         scripted: HasSteps,
         system: &SystemSection<'_>,
-        vocabulary: &'v Vocabulary,
+        registry: &'v Registry,
         out: &mut Diagnostics,
     ) -> Vec<(String, Params)> {
         let (first, list) = (self.entry.map_or("", |first| first.entry.name), items(&also.value));
@@ -81,7 +81,7 @@ impl<'v> WorkloadSection<'v> {
                 out.push(unknown(named.place, "further workload", named.name, &left));
                 return None;
             };
-            let found = vocabulary.workload(left.remove(at))?;
+            let found = registry.workload(left.remove(at))?;
             self.also.push(found);
             let mut fields = named.fields(out)?;
             let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
@@ -111,7 +111,7 @@ pub(super) fn read<'v>(
     suite: &mut Fields<'_>,
     scripted: HasSteps,
     system: &SystemSection<'_>,
-    vocabulary: &'v Vocabulary,
+    registry: &'v Registry,
     out: &mut Diagnostics,
 ) -> WorkloadSection<'v> {
     let mut workload = WorkloadSection::default();
@@ -130,14 +130,14 @@ pub(super) fn read<'v>(
     let Some(name) = scalar(&kind.value, "the name of a workload", out).map(|scalar| &scalar.text) else {
         return workload;
     };
-    let Some(found) = vocabulary.workload(name) else {
-        let names: Vec<&str> = vocabulary.workloads.iter().map(|workload| workload.entry.name).collect();
+    let Some(found) = registry.workload(name) else {
+        let names: Vec<&str> = registry.workloads.iter().map(|workload| workload.entry.name).collect();
         out.push(unknown(&kind.value.place, "workload", name, &names));
         return workload;
     };
     workload.entry = Some(found);
     let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
-    let also = fields.take("also").map(|also| workload.read_further(also, scripted, system, vocabulary, out));
+    let also = fields.take("also").map(|also| workload.read_further(also, scripted, system, registry, out));
     fields.finish(out);
     let (Some(read), Some(clients)) = (read, workload.clients) else { return workload };
     check_calls(found, &read, clients, system, &kind.value.place, out);

@@ -14,7 +14,7 @@ use super::{
 };
 use crate::adapt::{self, entry_mut, scalar_at};
 use crate::diagnostics::{Diagnostic, Diagnostics, Problems, SourceSpan};
-use crate::entries::{SystemEntry, Vocabulary};
+use crate::entries::{Registry, SystemEntry};
 use crate::model::{FaultPlan, Suite, SuiteFile};
 use crate::tree::{self, MapEntry, YamlNode, YamlValue};
 use crate::{Replaced, decode, scalars};
@@ -35,10 +35,10 @@ pub fn fit(
     replaced: Replaced<'_>,
     source: ScenarioSource<'_>,
     sets: &[String],
-    vocabulary: &Vocabulary,
+    registry: &Registry,
 ) -> Result<Fitted, Unfit> {
     let parsed = outline::parse(source.file, source.bytes).map_err(Unfit::Invalid)?;
-    let fitter = Fitter { replaced, file: source.file, parsed: &parsed, sets, vocabulary };
+    let fitter = Fitter { replaced, file: source.file, parsed: &parsed, sets, registry };
     match parsed.scenario.situations.iter().position(|situation| situation.cell == source.cell) {
         Some(index) => fitter.cell(index, source.case),
         None => Err(Unfit::Invalid(fitter.mistake(format!("there is no cell `{}`", source.cell)))),
@@ -52,10 +52,10 @@ pub(crate) fn fit_all(
     file: &str,
     bytes: &[u8],
     sets: &[String],
-    vocabulary: &Vocabulary,
+    registry: &Registry,
 ) -> Result<(SuiteFile, Vec<String>), Problems> {
     let parsed = outline::parse(file, bytes)?;
-    let fitter = Fitter { replaced, file, parsed: &parsed, sets, vocabulary };
+    let fitter = Fitter { replaced, file, parsed: &parsed, sets, registry };
     let mut suites = Vec::new();
     let mut notes = Vec::new();
     let mut left_out = Vec::new();
@@ -85,14 +85,14 @@ struct Fitter<'a> {
     file: &'a str,
     parsed: &'a ParsedScenario,
     sets: &'a [String],
-    vocabulary: &'a Vocabulary,
+    registry: &'a Registry,
 }
 
 impl Fitter<'_> {
     fn cell(&self, index: usize, case: Case) -> Result<Fitted, Unfit> {
         let situation = &self.parsed.scenario.situations[index];
         let name = self.replaced.store.unwrap_or(BUNDLED);
-        let Some(store) = self.vocabulary.system(name) else {
+        let Some(store) = self.registry.system(name) else {
             return Err(Unfit::Invalid(self.mistake(format!("there is no store `{name}`"))));
         };
         // Most stores have no transactions, so their files lack nothing.
@@ -114,7 +114,7 @@ impl Fitter<'_> {
         let mut notes = self.fit_to_store(&mut root, store, nodes, &mut out);
         self.fit_times(&mut root, store, failover_ns);
         self.bind_nodes(&mut root, situation, store, nodes)?;
-        let suite = decode::file(&root, self.sets, self.vocabulary, &mut out);
+        let suite = decode::file(&root, self.sets, self.registry, &mut out);
         let mut suite = match suite.and_then(|(_, mut suites)| suites.pop()) {
             Some(suite) if out.is_empty() => suite,
             _ => return Err(self.unfit(out)),
@@ -214,7 +214,7 @@ impl Fitter<'_> {
         let kind = if written_kind == "register" { self.replaced.workload } else { Some(written_kind) };
         let system = root.entry("system").map(|system| system.value.clone());
         let checks = root.entry("checks").cloned();
-        let notes = adapt::adapt(root, store, kind, self.vocabulary);
+        let notes = adapt::adapt(root, store, kind, self.registry);
         // A scenario is written for any store, so its own checks stay.
         if let Some(checks) = checks {
             push(root, checks);
@@ -250,7 +250,7 @@ impl Fitter<'_> {
         }
         if situation.versions.is_some() {
             let mut out = Diagnostics::default();
-            let system = decode::only_system(root, self.sets, self.vocabulary, &mut out)
+            let system = decode::only_system(root, self.sets, self.registry, &mut out)
                 .ok_or_else(|| self.unfit(out))?;
             steps.push(bindings::step(bindings::UPGRADED, &bindings::of_upgrade(situation, store, &system)?));
             entry_mut(root, &["system"])

@@ -4,16 +4,16 @@ use serde_json::{Map, Value, json};
 
 use super::{count, duration, node, object, one_or_more, words};
 use crate::claim::{ClaimedEvent, ProgressKind};
-use crate::entries::Vocabulary;
+use crate::entries::Registry;
 
-pub(super) fn expect(vocabulary: &Vocabulary) -> Value {
-    let names = words(vocabulary.checks.iter().map(|check| check.entry.name).chain([crate::AUDIT]));
+pub(super) fn expect(registry: &Registry) -> Value {
+    let names = words(registry.checks.iter().map(|check| check.entry.name).chain([crate::AUDIT]));
     let violates = one_or_more("At least one of these is violated, and no other check.", names);
     let violation = Map::from_iter([("violates".to_owned(), violates)]);
     let claims = Map::from_iter([
         ("live".to_owned(), liveness("Progress is never missing for longer than this.", "within")),
         ("stalls".to_owned(), liveness("Progress is missing for at least this.", "for")),
-        ("degrades".to_owned(), degrades(vocabulary)),
+        ("degrades".to_owned(), degrades(registry)),
         ("behaviour".to_owned(), one_or_more("Events that happen, or never do.", behaviour())),
     ]);
     json!({
@@ -48,8 +48,8 @@ fn liveness(description: &str, bound: &str) -> Value {
     object(description, properties, &[bound])
 }
 
-fn degrades(vocabulary: &Vocabulary) -> Value {
-    let measures = vocabulary.measures.iter();
+fn degrades(registry: &Registry) -> Value {
+    let measures = registry.measures.iter();
     let names: Vec<String> = measures
         .flat_map(|measure| measure.aggregates.iter().map(|(name, _)| format!("{}.{name}", measure.name)))
         .collect();

@@ -3,13 +3,13 @@
 use serde_json::{Map, Value, json};
 
 use super::{count, decode, expectation, object};
-use crate::entries::Vocabulary;
+use crate::entries::Registry;
 
 /// The sections that every suite says itself.
 const OWN: [&str; 3] = ["version", "name", "question"];
 
 /// The schema of a suite with a matrix, from that of one without.
-pub(super) fn suite(alone: &Value, vocabulary: &Vocabulary) -> Value {
+pub(super) fn suite(alone: &Value, registry: &Registry) -> Value {
     let mut suite = alone.clone();
     suite["description"] = Value::from("A suite for each cell of a matrix.");
     // The actions of the suite may be defined in its cells alone.
@@ -19,7 +19,7 @@ pub(super) fn suite(alone: &Value, vocabulary: &Vocabulary) -> Value {
     let templated = properties.iter_mut().filter(|(name, _)| !OWN.contains(&name.as_str()));
     templated.for_each(|(_, section)| allow_templates(section));
     let sections = properties.iter().filter(|(name, _)| !OWN.contains(&name.as_str()) && *name != "system");
-    let cell = cell(sections.map(|(name, section)| (name.clone(), section.clone())).collect(), vocabulary);
+    let cell = cell(sections.map(|(name, section)| (name.clone(), section.clone())).collect(), registry);
     let matrix = json!({ "description": "The cells.", "type": "array", "minItems": 1, "items": cell });
     properties.insert("matrix".to_owned(), matrix);
     if let Some(required) = suite["required"].as_array_mut() {
@@ -28,8 +28,8 @@ pub(super) fn suite(alone: &Value, vocabulary: &Vocabulary) -> Value {
     suite
 }
 
-fn cell(sections: Map<String, Value>, vocabulary: &Vocabulary) -> Value {
-    let mut expect = expectation::expect(vocabulary);
+fn cell(sections: Map<String, Value>, registry: &Registry) -> Value {
+    let mut expect = expectation::expect(registry);
     allow_templates(&mut expect);
     let mut nodes = count(1, decode::NODES_MAX);
     nodes["description"] = Value::from("The number of nodes in this cell.");

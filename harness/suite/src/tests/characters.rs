@@ -1,6 +1,6 @@
 //! Characters that people take for others, in each place in which they change what is read.
 
-use super::vocabulary::vocabulary;
+use super::registry::registry;
 use crate::{SuiteFile, read_file};
 
 const SUITE: &str = "\
@@ -16,7 +16,7 @@ checks: [linearizable]
 ";
 
 fn read(text: &str) -> Result<SuiteFile, String> {
-    read_file("suite.yaml", text.as_bytes(), &[], &vocabulary()).map_err(|problems| problems.to_string())
+    read_file("suite.yaml", text.as_bytes(), &[], &registry()).map_err(|problems| problems.to_string())
 }
 
 #[test]

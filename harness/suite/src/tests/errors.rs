@@ -6,7 +6,7 @@
 use std::fs;
 use std::path::Path;
 
-use super::vocabulary::vocabulary;
+use super::registry::registry;
 use crate::{Colour, read};
 
 #[test]
@@ -32,7 +32,7 @@ fn compare(directory: &Path, name: &str) -> Option<String> {
         .filter_map(|line| line.strip_prefix("# --set "))
         .map(str::to_owned)
         .collect::<Vec<_>>();
-    let report = match read(&format!("{name}.yaml"), source.as_bytes(), &sets, &vocabulary()) {
+    let report = match read(&format!("{name}.yaml"), source.as_bytes(), &sets, &registry()) {
         Ok(_) => return Some(format!("{name}: accepted, but it is a case of an error")),
         Err(problems) => problems.render(Colour::Plain),
     };

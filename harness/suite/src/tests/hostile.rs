@@ -4,12 +4,12 @@ use rand::{RngExt, SeedableRng};
 use rand_chacha::ChaCha8Rng;
 
 use super::reading::PARTITION;
-use super::vocabulary::vocabulary;
+use super::registry::registry;
 use crate::{Colour, Problems, SourceText, read};
 
 /// Reads bytes, and looks at what comes back. True for a suite.
 fn survives(bytes: &[u8]) -> bool {
-    match read("suite.yaml", bytes, &[], &vocabulary()) {
+    match read("suite.yaml", bytes, &[], &registry()) {
         Ok(_) => true,
         Err(problems) => {
             well_formed(&problems);
@@ -129,8 +129,7 @@ fn strange_set_arguments() {
     let strange =
         ["", "=", "read_mode", "=local", "read_mode=", "a=b=c", "日志=本地", "read_mode=\n", "preset=x"];
     for set in strange {
-        let problems =
-            read("suite.yaml", PARTITION.as_bytes(), &[set.to_owned()], &vocabulary()).unwrap_err();
+        let problems = read("suite.yaml", PARTITION.as_bytes(), &[set.to_owned()], &registry()).unwrap_err();
         assert_eq!(problems.all().len(), 1, "{set:?}: {problems}");
         assert_eq!(problems.all()[0].place.origin, SourceText::Set(0));
         assert!(problems.render(Colour::Ansi).contains("--set"), "{set:?}");

@@ -1,8 +1,8 @@
 //! Reading matrices and questions.
 
 use super::reading::PARTITION;
+use super::registry::registry;
 use super::schema::{invalid, yaml};
-use super::vocabulary::vocabulary;
 use crate::{
     Behaviour, Claim, ClaimedEvent, Expect, Factor, ProgressKind, RunSection, SuiteFile, When, read_file,
     schema,
@@ -46,7 +46,7 @@ matrix:
 ";
 
 fn accept(source: &str) -> SuiteFile {
-    read_file("suite.yaml", source.as_bytes(), &[], &vocabulary())
+    read_file("suite.yaml", source.as_bytes(), &[], &registry())
         .unwrap_or_else(|problems| panic!("{problems}"))
 }
 
@@ -109,7 +109,7 @@ fn a_measure_of_nodes_may_be_that_of_one() {
     let words = "memory.max of n2 at least 1.5 times worse than in first";
     assert!(file.suites[3].expect.words().contains(words), "{}", file.suites[3].expect.words());
     assert_eq!(
-        invalid(&schema(&vocabulary()), &yaml(&measured("measure: memory.max, node: n2")), "suite"),
+        invalid(&schema(&registry()), &yaml(&measured("measure: memory.max, node: n2")), "suite"),
         None
     );
     for (how, why) in [
@@ -118,12 +118,12 @@ fn a_measure_of_nodes_may_be_that_of_one() {
         ("measure: memory.mx", "did you mean `memory.max`"),
         ("measure: memory.max, nod: n1", "did you mean `node`"),
     ] {
-        let problems = read_file("suite.yaml", measured(how).as_bytes(), &[], &vocabulary()).unwrap_err();
+        let problems = read_file("suite.yaml", measured(how).as_bytes(), &[], &registry()).unwrap_err();
         assert!(problems.to_string().contains(why), "{how}: {problems}");
     }
     let bounded = |bound: &str| {
         let source = MATRIX.replace("ops_ok: [count>=100]", &format!("memory: [{bound}]"));
-        read_file("suite.yaml", source.as_bytes(), &[], &vocabulary())
+        read_file("suite.yaml", source.as_bytes(), &[], &registry())
     };
     assert!(bounded("max<=200MiB").is_ok());
     let problems = bounded("max<=200M").unwrap_err().to_string();
@@ -152,7 +152,7 @@ fn plans_hold_claims() {
 #[test]
 fn a_matrix_is_valid_against_the_schema() {
     let source = MATRIX.to_owned();
-    let schema = schema(&vocabulary());
+    let schema = schema(&registry());
     assert_eq!(invalid(&schema, &yaml(&source), "suite"), None);
     for (from, to) in [
         ("expect: safe", "expect: unsafe"),
@@ -177,7 +177,7 @@ fn templates_cannot_make_a_suite_grow_without_end() {
         "version: 1\nname: \"{text}\"\nsystem: {{ use: raftkv }}\nworkload: {{ kind: set }}\nduration: 10s\n\
          matrix:\n  - {{ cell: a, values: {{ v: {value} }}, expect: safe }}\n"
     );
-    let problems = read_file("suite.yaml", source.as_bytes(), &[], &vocabulary()).unwrap_err();
+    let problems = read_file("suite.yaml", source.as_bytes(), &[], &registry()).unwrap_err();
     assert!(problems.to_string().contains("more than 65536 bytes"), "{problems}");
     let list = format!("[{}]", vec!["1"; 3000].join(","));
     let uses = vec!["\"${{ v }}\""; 3000].join(",");
@@ -185,7 +185,7 @@ fn templates_cannot_make_a_suite_grow_without_end() {
         "version: 1\nname: a\nsystem: {{ use: raftkv }}\nworkload: {{ kind: set }}\nduration: 10s\nchecks: [{uses}]\n\
          matrix:\n  - {{ cell: a, values: {{ v: {list} }}, expect: safe }}\n"
     );
-    let problems = read_file("suite.yaml", source.as_bytes(), &[], &vocabulary()).unwrap_err();
+    let problems = read_file("suite.yaml", source.as_bytes(), &[], &registry()).unwrap_err();
     assert!(problems.to_string().contains("more than 20000 values"), "{problems}");
 }
 
@@ -213,7 +213,7 @@ fn cells_choose_among_procedures() {
     assert_eq!(steps, [1, 1]);
     // A procedure that no cell calls is still refused.
     let source = PROCEDURES.replace("story: pause", "story: kill");
-    let problems = read_file("suite.yaml", source.as_bytes(), &[], &vocabulary()).unwrap_err().to_string();
+    let problems = read_file("suite.yaml", source.as_bytes(), &[], &registry()).unwrap_err().to_string();
     assert!(problems.contains("no step calls the procedure `pause`"), "{problems}");
     assert!(!problems.contains("`back`"), "{problems}");
 }

@@ -2,7 +2,7 @@
 
 use checker::params::Param;
 
-use super::vocabulary::vocabulary;
+use super::registry::registry;
 use crate::{BoundComparison, DataPlace, Expect, Suite, read};
 
 const SECOND: u64 = 1_000_000_000;
@@ -39,8 +39,7 @@ pub(super) fn accept(source: &str) -> Suite {
 
 fn accept_with(source: &str, sets: &[&str]) -> Suite {
     let sets: Vec<String> = sets.iter().map(|set| (*set).to_owned()).collect();
-    read("suite.yaml", source.as_bytes(), &sets, &vocabulary())
-        .unwrap_or_else(|problems| panic!("{problems}"))
+    read("suite.yaml", source.as_bytes(), &sets, &registry()).unwrap_or_else(|problems| panic!("{problems}"))
 }
 
 #[test]
@@ -163,10 +162,10 @@ fn thresholds_at_the_edge_of_the_possible_are_accepted() {
     // 1 s warm-up, 10 s, 5 s quiesce at 400/s, and a call of each of 10 clients beyond that.
     accept(&format!("{SHORT}thresholds: {{ ops_ok: count>=6410 }}\n"));
     let over = format!("{SHORT}thresholds: {{ ops_ok: count>=6411 }}\n");
-    assert!(read("suite.yaml", over.as_bytes(), &[], &vocabulary()).is_err());
+    assert!(read("suite.yaml", over.as_bytes(), &[], &registry()).is_err());
     accept(&PARTITION.replace("faults_installed: [count>=5]", "faults_installed: [count>=14]"));
     let over = PARTITION.replace("faults_installed: [count>=5]", "faults_installed: [count>14]");
-    assert!(read("suite.yaml", over.as_bytes(), &[], &vocabulary()).is_err());
+    assert!(read("suite.yaml", over.as_bytes(), &[], &registry()).is_err());
 }
 
 #[test]

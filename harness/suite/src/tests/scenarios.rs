@@ -8,7 +8,7 @@ use script::model::{OpFunction, ScriptStep, Verb};
 
 use super::schema::{invalid, yaml};
 use crate::scenario::{self, ClusterSize, Fitted, Majority, ScenarioSource, Unfit};
-use crate::{Replaced, Vocabulary, read_file_for, read_store, vocabulary, with_store};
+use crate::{Registry, Replaced, read_file_for, read_store, registry, with_store};
 
 const STORE: &str = "store.yaml";
 const SECOND: u64 = 1_000_000_000;
@@ -35,9 +35,9 @@ client:
 "#;
 
 /// The usual words, and the store of this file as [`STORE`].
-fn with(store_file: &str) -> Vocabulary {
+fn with(store_file: &str) -> Registry {
     let store = read_store(STORE, store_file.as_bytes(), Path::new("/here"));
-    with_store(vocabulary(), STORE, store.unwrap_or_else(|problems| panic!("{problems}")))
+    with_store(registry(), STORE, store.unwrap_or_else(|problems| panic!("{problems}")))
 }
 
 /// The name and the text of each shipped scenario.
@@ -91,9 +91,9 @@ fn an_eventually_consistent_store_gets_a_workload_that_compares_its_replicas() {
 
 #[test]
 fn every_scenario_has_its_labels_and_is_valid_by_the_schema() {
-    let mut vocabulary = vocabulary();
-    vocabulary.upgrade_from("raftkv", &["/old/raftcheck".to_owned()]).unwrap();
-    let schema = crate::schema(&vocabulary);
+    let mut registry = registry();
+    registry.upgrade_from("raftkv", &["/old/raftcheck".to_owned()]).unwrap();
+    let schema = crate::schema(&registry);
     let control = ("control".to_owned(), scenario::CONTROL.to_owned());
     for (name, text) in shipped().into_iter().chain([control]) {
         assert_eq!(invalid(&schema, &yaml(&text), &name), None);
@@ -105,7 +105,7 @@ fn every_scenario_has_its_labels_and_is_valid_by_the_schema() {
             .flat_map(|situation| cases(situation).map(move |case| (situation, case)))
         {
             let source = ScenarioSource { file: &name, bytes: text.as_bytes(), cell: &situation.cell, case };
-            let fit = |replaced| scenario::fit(replaced, source, &[], &vocabulary);
+            let fit = |replaced| scenario::fit(replaced, source, &[], &registry);
             let mut others = ["etcd-gateway", "patroni", "postgres"].into_iter().map(Replaced::store);
             let on_others = || others.find_map(|replaced| fit(replaced).ok());
             let fitted = fit(Replaced::default()).ok().or_else(on_others).unwrap();

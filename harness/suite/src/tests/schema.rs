@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use super::reading::{PARTITION, accept};
-use super::vocabulary::vocabulary;
+use super::registry::registry;
 use crate::diagnostics::Diagnostics;
 use crate::schema;
 use crate::tree::{self, Quoting, YamlNode};
@@ -114,14 +114,14 @@ fn invalid_members(schema: &Value, value: &Value, path: &str) -> Option<String> 
 
 #[test]
 fn the_built_in_rules_are_valid() {
-    let (schema, text) = (schema(&vocabulary()), include_str!("../../../rules/src/raft.yaml"));
+    let (schema, text) = (schema(&registry()), include_str!("../../../rules/src/raft.yaml"));
     assert_eq!(invalid(&schema, &yaml(text), "rules"), None);
     assert!(invalid(&schema, &yaml(&text.replacen("  needs:", "  need:", 1)), "rules").is_some());
 }
 
 #[test]
 fn what_the_reader_accepts_is_valid() {
-    let schema = schema(&vocabulary());
+    let schema = schema(&registry());
     let short =
         PARTITION.replace("- kill: { target: leader, for: 1s..3s, weight: 3 }", "- kill\n    - pause:");
     for source in [PARTITION, &short] {
@@ -132,7 +132,7 @@ fn what_the_reader_accepts_is_valid() {
 
 #[test]
 fn what_a_schema_can_refuse_is_refused() {
-    let schema = schema(&vocabulary());
+    let schema = schema(&registry());
     for (from, to) in [
         ("version: 1", "version: 2"),
         ("name: partition", "nam: partition"),
@@ -179,6 +179,6 @@ fn every_part_of_the_schema_is_described() {
         }
     }
     let mut found = Vec::new();
-    undescribed(&schema(&vocabulary()), "suite", &mut found);
+    undescribed(&schema(&registry()), "suite", &mut found);
     assert!(found.is_empty(), "{found:?}");
 }

@@ -2,14 +2,14 @@
 
 use script::expr::Function;
 
-use crate::{Claim, Expect, Suite, read, verbs, vocabulary};
+use crate::{Claim, Expect, Suite, read, registry, verbs};
 
 const PAGE: &str = include_str!("../../../../docs/reference/steps.md");
 const TUTORIAL: &str = include_str!("../../../../docs/guides/scenarios.md");
 const SUITES: &str = include_str!("../../../../docs/reference/suites.md");
 
 fn accept(source: &str) -> Suite {
-    read("suite.yaml", source.as_bytes(), &[], &vocabulary())
+    read("suite.yaml", source.as_bytes(), &[], &registry())
         .unwrap_or_else(|problems| panic!("{source}\n{problems}"))
 }
 
@@ -72,7 +72,7 @@ fn beside_leases(step: &str) -> String {
 fn the_ttl_of_a_lease_is_whole_seconds() {
     for ttl in ["0s", "1500ms", "2000000h"] {
         let suite = beside_leases(&format!("grant-lease: {{ key: k, value: 1, ttl: {ttl} }}"));
-        let problems = read("suite.yaml", suite.as_bytes(), &[], &vocabulary()).expect_err(ttl).to_string();
+        let problems = read("suite.yaml", suite.as_bytes(), &[], &registry()).expect_err(ttl).to_string();
         assert!(problems.contains("`ttl`"), "{problems}");
     }
 }
@@ -81,7 +81,7 @@ fn the_ttl_of_a_lease_is_whole_seconds() {
 fn what_begins_is_an_operation_or_an_order_and_nothing_is_expected_of_it() {
     let read = |step: &str| {
         let head = "version: 1\nname: x\nsystem: { use: raftkv, nodes: 3, spares: 1 }\nsteps:\n";
-        read("suite.yaml", format!("{head}  - {step}\n").as_bytes(), &[], &vocabulary())
+        read("suite.yaml", format!("{head}  - {step}\n").as_bytes(), &[], &registry())
             .map_err(|problems| problems.to_string())
     };
     for step in [
@@ -117,7 +117,7 @@ fn writes_that_end_by_themselves_are_not_judged_by_the_history() {
              {checks}"
         )
     };
-    let read = |checks: &str| read("suite.yaml", suite(checks).as_bytes(), &[], &vocabulary());
+    let read = |checks: &str| read("suite.yaml", suite(checks).as_bytes(), &[], &registry());
     assert!(read("checks: [state-machine-safety]\n").is_ok());
     for (checks, why) in [
         ("checks: [linearizable: { timeout: 5s }, state-machine-safety]\n", "`linearizable` does not know"),
@@ -139,7 +139,7 @@ fn with_lock(steps: &str, checks: &str) -> String {
 fn a_write_carries_the_token_of_a_lock_operation() {
     let read = |step: &str| {
         let source = with_lock(&format!("  - {step}\n"), "checks: [mutual-exclusion, lost-commits]\n");
-        read("suite.yaml", source.as_bytes(), &[], &vocabulary()).map_err(|problems| problems.to_string())
+        read("suite.yaml", source.as_bytes(), &[], &registry()).map_err(|problems| problems.to_string())
     };
     for step in [
         "put: { at: n1, key: x, value: 1, client: a, token: first }",
@@ -167,14 +167,14 @@ fn a_write_carries_the_token_of_a_lock_operation() {
         assert!(problems.contains(why), "{step}: {problems}");
     }
     let etcd = with_lock("", "checks: [mutual-exclusion]\n").replace("raftkv", "etcd");
-    let problems = crate::read("suite.yaml", etcd.as_bytes(), &[], &vocabulary()).expect_err("no locks");
+    let problems = crate::read("suite.yaml", etcd.as_bytes(), &[], &registry()).expect_err("no locks");
     assert!(problems.to_string().contains("`etcd` cannot perform acquire"), "{problems}");
 }
 
 #[test]
 fn locks_beside_keys_are_not_judged_as_linearizable() {
     let read = |checks: &str| {
-        read("suite.yaml", with_lock("", checks).as_bytes(), &[], &vocabulary()).map_err(|p| p.to_string())
+        read("suite.yaml", with_lock("", checks).as_bytes(), &[], &registry()).map_err(|p| p.to_string())
     };
     read("checks: [mutual-exclusion, lost-commits, stale-read]\n").unwrap_or_else(|p| panic!("{p}"));
     let problems = read("checks: [linearizable]\n").expect_err("it knows no locks");
@@ -203,7 +203,7 @@ fn a_fault_of_a_step_may_be_done_to_a_spare_host() {
     };
     accept(&suite("n4"));
     accept(&suite("n4").replace("target: n4", "target: L").replace("- start: n4", "- let: { L: leader() }"));
-    let problems = read("suite.yaml", suite("n5").as_bytes(), &[], &vocabulary()).expect_err("no such host");
+    let problems = read("suite.yaml", suite("n5").as_bytes(), &[], &registry()).expect_err("no such host");
     assert!(problems.to_string().contains("`n1` to `n4`"), "{problems}");
 }
 

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use stores::described::{Description, Transport, WriteTime};
 
-use crate::{read_file_for, read_store, store_file_of, vocabulary, with_store};
+use crate::{read_file_for, read_store, registry, store_file_of, with_store};
 
 const MY_KV: &str = r#"
 name: my-kv
@@ -130,13 +130,13 @@ fn a_suite_of_another_store_runs_on_this_one_without_what_it_cannot_do() {
                  workload: { kind: register, mix: { read: 5, write: 4, cas: 1 } }\nduration: 10s\n\
                  faults: { every: 2s..4s, mix: [{ kill: { target: leader, for: 1s } }, { transfer-leader: {} }] }\n\
                  checks: [linearizable, election-safety]\nthresholds: { ops_ok: [count>=3000] }\nexpect: safe\n";
-    let vocabulary = with_store(vocabulary(), "my-kv.yaml", my_kv());
+    let registry = with_store(registry(), "my-kv.yaml", my_kv());
     let read = read_file_for(
         crate::Replaced::store("my-kv.yaml"),
         "theirs.yaml",
         suite.as_bytes(),
         &["reads=local".to_owned()],
-        &vocabulary,
+        &registry,
     );
     let (file, notes) = read.unwrap_or_else(|problems| panic!("{problems}"));
     let suite = &file.suites[0];
@@ -159,10 +159,10 @@ fn a_suite_of_another_store_runs_on_this_one_without_what_it_cannot_do() {
 fn a_mix_that_needs_no_cas_stays_on_a_store_without_it() {
     let suite = "version: 1\nname: theirs\nsystem: { use: raftkv }\nduration: 5s\n\
                  workload: { kind: register, mix: { write: 1 }, write-once: 20% }\n";
-    let vocabulary = with_store(vocabulary(), "my-kv.yaml", my_kv());
+    let registry = with_store(registry(), "my-kv.yaml", my_kv());
     let replaced = crate::Replaced::store("my-kv.yaml");
-    let (fitted, _) = read_file_for(replaced, "theirs.yaml", suite.as_bytes(), &[], &vocabulary).unwrap();
-    let written = crate::read("theirs.yaml", suite.as_bytes(), &[], &vocabulary).unwrap();
+    let (fitted, _) = read_file_for(replaced, "theirs.yaml", suite.as_bytes(), &[], &registry).unwrap();
+    let written = crate::read("theirs.yaml", suite.as_bytes(), &[], &registry).unwrap();
     assert_eq!(fitted.suites[0].workload.settings, written.workload.settings);
 }
 
@@ -170,9 +170,9 @@ fn a_mix_that_needs_no_cas_stays_on_a_store_without_it() {
 fn a_check_that_another_store_does_not_get_is_named_in_a_note() {
     let suite = "version: 1\nname: theirs\nsystem: { use: etcd-gateway }\nworkload: { kind: register }\n\
                  duration: 10s\nchecks: [linearizable, exactly-once]\n";
-    let vocabulary = with_store(vocabulary(), "my-kv.yaml", my_kv());
+    let registry = with_store(registry(), "my-kv.yaml", my_kv());
     let replaced = crate::Replaced::store("my-kv.yaml");
-    let read = read_file_for(replaced, "theirs.yaml", suite.as_bytes(), &[], &vocabulary);
+    let read = read_file_for(replaced, "theirs.yaml", suite.as_bytes(), &[], &registry);
     let (_, notes) = read.unwrap_or_else(|problems| panic!("{problems}"));
     let dropped = Vec::from_iter(notes.iter().filter(|note| note.contains("is not checked")));
     assert!(matches!(dropped[..], [note] if note.starts_with("`exactly-once`")), "{notes:?}");
@@ -180,7 +180,7 @@ fn a_check_that_another_store_does_not_get_is_named_in_a_note() {
 
 #[test]
 fn every_general_suite_fits_other_sizes_and_other_stores() {
-    let vocabulary = with_store(vocabulary(), "my-kv.yaml", my_kv());
+    let registry = with_store(registry(), "my-kv.yaml", my_kv());
     let folder = std::fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../suites")).unwrap();
     let suites: Vec<_> =
         folder.map(|entry| entry.unwrap().path()).filter(|path| crate::is_yaml(path)).collect();
@@ -195,7 +195,7 @@ fn every_general_suite_fits_other_sizes_and_other_stores() {
         {
             for store in [None, Some("my-kv.yaml"), Some("etcd-gateway")] {
                 let replaced = crate::Replaced { store, nodes: Some(nodes), ..Default::default() };
-                if let Err(problems) = read_file_for(replaced, "suite", &bytes, &[], &vocabulary) {
+                if let Err(problems) = read_file_for(replaced, "suite", &bytes, &[], &registry) {
                     panic!("{} on {nodes} nodes of {store:?}: {problems}", path.display());
                 }
             }
@@ -209,7 +209,7 @@ fn fewer_nodes_keep_the_last_node_as_a_target_and_the_overlap_of_quorums() {
                  workload: { kind: register }\nduration: 9s\nfaults: { every: 2s, mix: [{ kill: { target: n7, for: 1s } }] }\n";
     let read = |suite: &str| {
         let replaced = crate::Replaced { nodes: Some(3), ..Default::default() };
-        read_file_for(replaced, "a.yaml", suite.as_bytes(), &[], &vocabulary())
+        read_file_for(replaced, "a.yaml", suite.as_bytes(), &[], &registry())
     };
     let (file, notes) = read(suite).unwrap();
     assert_eq!(file.suites[0].system.rules.as_ref().unwrap().set["quorum"], "election=2,replication=3");
@@ -284,7 +284,7 @@ fn a_role_inherits_the_probes_only_if_clients_call_it() {
 fn a_store_that_is_added_for_each_run_takes_its_memory_once() {
     let kept = || {
         let store = read_store("my-kv.yaml", MY_KV.as_bytes(), "/".as_ref()).unwrap();
-        let words = crate::registries::with_store(vocabulary(), "my-kv.yaml", store);
+        let words = crate::registries::with_store(registry(), "my-kv.yaml", store);
         words.systems.last().unwrap().description.unwrap()
     };
     assert!(std::ptr::eq(kept(), kept()));

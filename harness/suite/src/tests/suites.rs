@@ -1,4 +1,4 @@
-//! The suites of this repository and the examples of the registries, against the real vocabulary.
+//! The suites of this repository and the examples of the registries, against the real registry.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -10,8 +10,8 @@ use stores::registry::SystemKind;
 use stores::view::ViewField;
 
 use super::schema::{invalid, yaml};
-use crate::registries::vocabulary_of;
-use crate::{Suite, WorkloadEntry, is_yaml, read, read_file, schema, vocabulary};
+use crate::registries::registry_of;
+use crate::{Suite, WorkloadEntry, is_yaml, read, read_file, registry, schema};
 
 /// The bundled store has no actions, and gives its members by address.
 const NEED_A_STORE_FILE: [&str; 3] = ["action", "change-address", "restore-backup"];
@@ -28,7 +28,7 @@ fn suites(directory: &Path, found: &mut Vec<PathBuf>) {
 }
 
 fn accept(source: &str) -> Suite {
-    read("suite.yaml", source.as_bytes(), &[], &vocabulary())
+    read("suite.yaml", source.as_bytes(), &[], &registry())
         .unwrap_or_else(|problems| panic!("{source}\n{problems}"))
 }
 
@@ -37,7 +37,7 @@ fn every_suite_is_read_and_valid() {
     let mut found = Vec::new();
     suites(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../suites")), &mut found);
     assert!(found.len() >= 7, "{found:?}");
-    let schema = schema(&vocabulary());
+    let schema = schema(&registry());
     for path in found {
         let source = fs::read_to_string(&path).expect("a suite can be read");
         println!("{}", path.display());
@@ -47,7 +47,7 @@ fn every_suite_is_read_and_valid() {
         if tree.get("scenario").is_some() && crate::scenario::outline("suite", source.as_bytes()).is_ok() {
             continue;
         }
-        let file = read_file("suite", source.as_bytes(), &[], &vocabulary())
+        let file = read_file("suite", source.as_bytes(), &[], &registry())
             .unwrap_or_else(|problems| panic!("{problems}"));
         let comments = source.lines().take_while(|line| line.starts_with("# ")).count();
         // A question says itself what the suite shows.
@@ -62,7 +62,7 @@ fn every_suite_is_read_and_valid() {
 
 #[test]
 fn every_example_is_read_and_its_own() {
-    let words = vocabulary();
+    let words = registry();
     let head = "version: 1\nname: example\nduration: 30s\n";
     for system in &words.systems {
         let example = &system.entry.example;
@@ -119,7 +119,7 @@ fn every_example_is_read_and_its_own() {
 /// Every setting without a value, every preset and every listed value of a rule is something that the reader takes.
 #[test]
 fn defaults_and_listed_values_are_accepted() {
-    let words = vocabulary();
+    let words = registry();
     assert!(!words.systems.is_empty() && !words.faults.is_empty() && !words.checks.is_empty());
     for system in &words.systems {
         let Some(rule_book) = &system.rules else { continue };
@@ -169,7 +169,7 @@ fn every_fault_is_used_by_a_suite_and_those_for_any_process_by_one_of_etcd() {
             _ => used.extend(faults),
         }
     }
-    let words = vocabulary();
+    let words = registry();
     let etcd = words.systems.iter().find(|system| system.entry.name == "etcd").expect("etcd");
     // Those that break what any Raft relies on say nothing about etcd, and only one build of it is installed.
     let unsafe_by_nature =
@@ -201,7 +201,7 @@ fn a_system_that_is_made_while_the_program_runs_has_words_of_its_own() {
         rules: None,
         ..stores::registry::BUNDLED
     };
-    let words = vocabulary_of(&[mine]);
+    let words = registry_of(&[mine]);
     let read = |settings: &str, condition: &str| {
         let text = format!(
             "version: 1\nname: x\nsystem: {{ use: mystore, {settings} }}\nsteps:\n  - wait: {condition}\nchecks: [linearizable]\n"
@@ -217,7 +217,7 @@ fn a_system_that_is_made_while_the_program_runs_has_words_of_its_own() {
 
 #[test]
 fn the_places_of_crash_at_are_those_of_the_bundled_node() {
-    let words = vocabulary();
+    let words = registry();
     let raftkv = words.systems.iter().find(|system| system.entry.name == "raftkv").expect("raftkv");
     assert_eq!(nemesis::faults::POINTS, raftkv.failpoints);
 }
@@ -232,13 +232,13 @@ fn a_fault_that_needs_a_spare_host_says_so_once() {
     };
     let refused = |spares: &str| {
         let text = text(spares);
-        let refused = read("suite.yaml", text.as_bytes(), &[], &vocabulary());
+        let refused = read("suite.yaml", text.as_bytes(), &[], &registry());
         refused.expect_err("no spare host").to_string()
     };
     assert!(refused("").contains("say `spares: 1` in `system`"), "{}", refused(""));
     assert!(!refused(", spares: many").contains("a host that no node lives on"));
     accept(&text(", spares: 1"));
     let both = text(", spares: 2").replace("mix: [twin]", "mix: [twin, add-member]");
-    let refused = read("suite.yaml", both.as_bytes(), &[], &vocabulary()).expect_err("hosts for both");
+    let refused = read("suite.yaml", both.as_bytes(), &[], &registry()).expect_err("hosts for both");
     assert!(refused.to_string().contains("either for twins or for new members"), "{refused}");
 }

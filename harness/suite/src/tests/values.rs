@@ -3,13 +3,13 @@
 use script::expr::Text;
 use script::model::{StepOperation, Verb};
 
-use super::vocabulary::vocabulary;
+use super::registry::registry;
 use crate::{Colour, SuiteFile, read_file};
 
 const HEAD: &str = "version: 1\nname: x\nsystem: { use: raftkv, nodes: 3 }\nchecks: [linearizable]\nsteps:\n";
 
 fn file(steps: &str) -> Result<SuiteFile, String> {
-    read_file("suite.yaml", format!("{HEAD}{steps}").as_bytes(), &[], &vocabulary())
+    read_file("suite.yaml", format!("{HEAD}{steps}").as_bytes(), &[], &registry())
         .map_err(|problems| problems.render(Colour::Plain))
 }
 
@@ -167,7 +167,7 @@ fn a_run_that_ends_as_it_is_is_not_asked_for_final_reads() {
             "{}  - put: {{ key: k, value: 1 }}\nfinish: as-is\n{more}",
             HEAD.replace("checks: [linearizable]\n", "")
         );
-        let file = read_file("suite.yaml", text.as_bytes(), &[], &crate::vocabulary());
+        let file = read_file("suite.yaml", text.as_bytes(), &[], &crate::registry());
         let mut file = file.unwrap_or_else(|problems| panic!("{problems}"));
         let checks = file.suites.remove(0).checks.into_iter().map(|check| check.check);
         (checks.collect::<Vec<_>>(), file.warnings.map(|warnings| warnings.to_string()).unwrap_or_default())

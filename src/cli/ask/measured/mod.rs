@@ -9,10 +9,10 @@ mod show;
 
 use std::path::Path;
 
-use answers::{Answer, Calibration, Examiner, HostCheck, NotTested, Row, Subject};
+use answers::{Answer, Calibration, Examiner, HostCheck, Row, Subject};
 use report::terminal::{busy, print};
 use select::Question;
-use suite::{Language, localized};
+use suite::{Language, NotTested, localized};
 use util::exit::{Exit, Failure};
 
 use super::{Args, choose, pick};
@@ -45,13 +45,13 @@ pub(in crate::cli) fn subject(
     nodes: Option<u16>,
 ) -> Result<Subject, Failure> {
     let name = store.map(|path| path.display().to_string());
-    let mut vocabulary = suite::vocabulary();
+    let mut registry = suite::registry();
     if let (Some(path), Some(name)) = (store, &name) {
-        vocabulary = stores::with_file(vocabulary, path, name)?;
+        registry = stores::with_file(registry, path, name)?;
     }
     Ok(Subject {
         store: name,
-        vocabulary,
+        registry,
         sets: sets.to_vec(),
         upgrade_from: Vec::new(),
         nodes,
@@ -64,7 +64,7 @@ pub(super) fn main(args: &Args, language: Language) -> Result<Exit, Failure> {
     subject.outage_limit_ms = args.outage_limit.unwrap_or(subject.outage_limit_ms);
     if !args.upgrade_from.is_empty() {
         let store = subject.store.as_deref().unwrap_or(::stores::registry::BUNDLED.name);
-        subject.vocabulary.upgrade_from(store, &args.upgrade_from).map_err(Failure::usage)?;
+        subject.registry.upgrade_from(store, &args.upgrade_from).map_err(Failure::usage)?;
         subject.upgrade_from.clone_from(&args.upgrade_from);
     }
     let index = BlackBoxIndex::read()?.with_rows(subject.role_rows()?);

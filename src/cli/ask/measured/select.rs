@@ -3,8 +3,9 @@
 //! Invariant: the question stays the one that was matched. Its words only narrow the rows down, or lead to a scenario with the same
 //! fault. Rows that contradict the words are not run, unless the user has picked their question.
 
-use answers::{NotTested, Row, Subject};
+use answers::{Row, Subject};
 use checker::history::visible;
+use suite::NotTested;
 use suite::scenario::Hits;
 use util::exit::Failure;
 

@@ -2,7 +2,8 @@
 //!
 //! Invariant: only numbers may differ between such cells, and only by what a second run of one store could differ.
 
-use crate::{Answer, NotTested, Outage, Service};
+use crate::{Answer, Outage, Service};
+use suite::NotTested;
 
 /// A time must be this many times another one to be a different result.
 const FACTOR: u64 = 3;

@@ -4,14 +4,14 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use checker::verdict::counted;
 use suite::scenario::Topic;
-use suite::{Language, localized};
+use suite::{Language, NotTested, localized};
 use util::exit::Exit;
 
 use super::headings::{self, Heading};
 use super::{Gate, code, plain};
 use crate::profile::gate::{Change, ChangeKind, Comparison};
 use crate::profile::{Column, Measured, NoteKind, Profile};
-use crate::{Answer, AnswerVerdict, NotTested};
+use crate::{Answer, AnswerVerdict};
 
 pub(super) const VERDICTS: [AnswerVerdict; 6] = [
     AnswerVerdict::Safe,

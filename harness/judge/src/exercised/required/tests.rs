@@ -5,8 +5,9 @@ use rundir::{CrashEffect, CrashPointHitRecord, FaultOutcome, Side, Stage};
 use stores::system::NodeId;
 
 use super::*;
+use crate::Expected;
 use crate::exercised::ClientAnswers;
-use crate::{Expected, NotTested};
+use suite::NotTested;
 
 const POINT: &str = "sync log following write";
 
@@ -15,7 +16,7 @@ fn suite(steps: &str) -> Suite {
         "version: 1\nname: s\nsystem: {{ use: raftkv, nodes: 3 }}\nworkload: {{ kind: register }}\nduration: 9s\n\
          faults: {{ steps: [{steps}] }}\naudit: {{}}\nchecks: [linearizable]\n"
     );
-    suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap()
+    suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap()
 }
 
 fn whole_suite() -> Suite {

@@ -9,7 +9,7 @@ use crate::exercised::{Exercised, Required, vacuity};
 
 fn suite(change: fn(&mut script::model::Script)) -> Suite {
     let text = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nsteps: [kill: n1]\n";
-    let mut suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::vocabulary()).unwrap();
+    let mut suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap();
     change(suite.script.as_mut().unwrap());
     suite
 }

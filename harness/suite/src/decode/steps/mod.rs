@@ -29,7 +29,7 @@ use util::suggest;
 use super::system::SystemSection;
 use super::time;
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
-use crate::entries::Vocabulary;
+use crate::entries::Registry;
 use crate::fields::{Fields, scalar};
 use crate::tree::{MapEntry, YamlNode, YamlValue};
 
@@ -79,7 +79,7 @@ pub(super) fn read(
     suite: &mut Fields<'_>,
     scripted: HasSteps,
     system: &SystemSection<'_>,
-    vocabulary: &Vocabulary,
+    registry: &Registry,
     out: &mut Diagnostics,
 ) -> Steps {
     let (Some(entry), HasSteps::Yes) = (suite.take("steps"), scripted) else {
@@ -91,9 +91,9 @@ pub(super) fn read(
     let op_timeout = time(suite, "op-timeout", Some(OP_TIMEOUT), out);
     let finish = finish(suite, out);
     let attempts = suite.take("attempts").and_then(|entry| attempts(&entry.value, out));
-    let rule = suite.take("rule").and_then(|entry| rule::read(entry, vocabulary, out));
+    let rule = suite.take("rule").and_then(|entry| rule::read(entry, registry, out));
     let mut steps = Steps { value: None };
-    let mut reader = Reader::new(system, vocabulary, procedures);
+    let mut reader = Reader::new(system, registry, procedures);
     let read = reader.steps(&entry.value, out);
     if read.as_ref().is_some_and(Vec::is_empty) {
         out.push(Diagnostic::new(entry.key_place.clone(), "a scenario without a step does nothing"));
@@ -198,7 +198,7 @@ fn procedure<'n>(entry: &'n MapEntry, out: &mut Diagnostics) -> Option<Procedure
 /// Reads steps, and follows the names that they set.
 struct Reader<'r, 'n> {
     system: &'r SystemSection<'r>,
-    vocabulary: &'r Vocabulary,
+    registry: &'r Registry,
     procedures: BTreeMap<&'n str, Procedure<'n>>,
     called: BTreeSet<&'n str>,
     /// The calls that are being put in their places.
@@ -343,12 +343,12 @@ pub(crate) fn verbs() -> Vec<&'static str> {
 impl<'r, 'n> Reader<'r, 'n> {
     fn new(
         system: &'r SystemSection<'r>,
-        vocabulary: &'r Vocabulary,
+        registry: &'r Registry,
         procedures: BTreeMap<&'n str, Procedure<'n>>,
     ) -> Self {
         Self {
             system,
-            vocabulary,
+            registry,
             procedures,
             called: BTreeSet::new(),
             calls: Vec::new(),

@@ -164,7 +164,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         let (settings, bound) = self.bound_settings(named.settings);
         let place = Place::Scenario { has_actor: self.names.bindings.get(ACTOR) == Some(&Type::Node) };
         let named = Named { settings: settings.as_ref(), ..named };
-        Some(Verb::Fault { used: named_fault(place, &named, self.system, self.vocabulary, out)?, bound })
+        Some(Verb::Fault { used: named_fault(place, &named, self.system, self.registry, out)?, bound })
     }
 
     /// The settings of a fault with a node in the place of each name that is bound to one, and these names.

@@ -7,20 +7,20 @@ use super::super::unknown;
 use super::args::{one_of, required};
 use super::{Given, Reader};
 use crate::diagnostics::Diagnostics;
-use crate::entries::Vocabulary;
+use crate::entries::Registry;
 use crate::fields::{Fields, items, scalar};
 use crate::tree::{MapEntry, YamlNode};
 
 /// The checks that every run makes. No suite names them under `checks`.
 const OF_EVERY_RUN: [&str; 2] = ["recovers", "nodes-stay-up"];
 
-pub(super) fn read(entry: &MapEntry, vocabulary: &Vocabulary, out: &mut Diagnostics) -> Option<Rule> {
+pub(super) fn read(entry: &MapEntry, registry: &Registry, out: &mut Diagnostics) -> Option<Rule> {
     let mut fields = Fields::new(&entry.value, "`rule`", out)?.at(entry.key_place.clone());
     let says = required(&mut fields, ("says", "says: The vote is durable."), out, text);
     let must = required(&mut fields, ("must", "must: Sync the vote before you answer."), out, text);
     let question = fields.take("question").and_then(|entry| text(&entry.value, out));
     let keys = list(&mut fields, "keys", out, text);
-    let known = check_names(vocabulary);
+    let known = check_names(registry);
     let checks = list(&mut fields, "checks", out, |node, out| name(node, "check", &known, out));
     let cuts_log = one_of(&mut fields, "cuts-log", false, [("true", true), ("false", false)], out);
     fields.finish(out);
@@ -35,7 +35,7 @@ impl<'n> Reader<'_, 'n> {
         out: &mut Diagnostics,
     ) -> Option<Verb> {
         let mut fields = self.map(given, out)?;
-        let checks = check_names(self.vocabulary);
+        let checks = check_names(self.registry);
         let check = required(&mut fields, ("of", "of: term-monotonic"), out, |node, out| {
             name(node, "check", &checks, out)
         });
@@ -47,8 +47,8 @@ impl<'n> Reader<'_, 'n> {
     }
 }
 
-fn check_names(vocabulary: &Vocabulary) -> Vec<&'static str> {
-    vocabulary.checks.iter().map(|check| check.entry.name).chain(OF_EVERY_RUN).collect()
+fn check_names(registry: &Registry) -> Vec<&'static str> {
+    registry.checks.iter().map(|check| check.entry.name).chain(OF_EVERY_RUN).collect()
 }
 
 fn text(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {

@@ -81,7 +81,7 @@ impl<'n> Reader<'_, 'n> {
         let mut settings = tree::parse(settings, out)?;
         settings.move_to(given.place);
         let named = Named { name, place: given.place, settings: Some(&settings) };
-        named_fault(Place::Scenario { has_actor: false }, &named, self.system, self.vocabulary, out)
+        named_fault(Place::Scenario { has_actor: false }, &named, self.system, self.registry, out)
     }
 }
 

@@ -1,6 +1,7 @@
 //! The closing sentence of a broad question, for answers that are made up here.
 
-use answers::{NotTested, Numbers, Service};
+use answers::{Numbers, Service};
+use suite::NotTested;
 
 use super::*;
 use crate::cli::ask::openings_tests::replies;

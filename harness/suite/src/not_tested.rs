@@ -1,11 +1,32 @@
 //! Why something was not tested, and what the user can do about that. Runs, hunts and the rows of `ask --store` all give these reasons.
 
 use checker::history::visible;
-use rundir::Lack;
 use serde::{Deserialize, Serialize};
-use suite::scenario::ClusterSize;
-use suite::{Language, localized};
 use util::exit::Exit;
+
+use crate::scenario::ClusterSize;
+use crate::{Language, localized};
+
+/// What a host lacks for a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Lack {
+    /// The namespaces of the sandbox.
+    Sandbox,
+    /// Disks that can fail.
+    Disks,
+    /// A clock for each node.
+    Clocks,
+    /// Timers of the store that follow such a clock.
+    Timers,
+    /// The kind of network that the suite asks for.
+    Network,
+    /// Enough open files.
+    Descriptors,
+    /// Something that only a later release knows.
+    #[serde(other)]
+    Other,
+}
 
 /// A `why` is in English.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -14,7 +14,7 @@ use stores::registry::SystemOptions;
 use stores::system::{StoreFacts, System};
 
 use crate::{
-    CheckEntry, EvidenceSource, FaultEntry, RegistryEntry, RuleBook, RuleEntry, SystemEntry, Vocabulary,
+    CheckEntry, EvidenceSource, FaultEntry, Registry, RegistryEntry, RuleBook, RuleEntry, SystemEntry,
     measures,
 };
 
@@ -50,10 +50,10 @@ const PARTITION: [Setting; 3] = [
     FOR,
 ];
 
-pub(super) fn vocabulary() -> Vocabulary {
-    Vocabulary {
+pub(super) fn registry() -> Registry {
+    Registry {
         systems: vec![raftkv(), etcd()],
-        workloads: crate::vocabulary().workloads,
+        workloads: crate::registry().workloads,
         faults: vec![
             fault("partition", &PARTITION),
             fault("kill", &[TARGET, FOR]),
