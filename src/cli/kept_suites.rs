@@ -9,7 +9,7 @@ use hunt::found::selection::{self, OfSubject, Selected, Selection};
 use hunt::found::{self, Wanted};
 use report::kept::KeptTally;
 use report::terminal::note;
-use suite::Replaced;
+use suite::{NotTested, Replaced};
 use util::exit::Failure;
 use util::shell;
 
@@ -73,9 +73,12 @@ pub(super) fn load(suites: &[&Selected], tally: &mut KeptTally) -> Result<Vec<Lo
             Ok(loaded) => all.extend(loaded),
             Err(failure) if *is_exact => exit = Some(failure::print(failure)),
             Err(_) if !suite::is_yaml(file) => {
-                tally.leave_out(&file.display().to_string(), "its name does not end in .yaml or .yml");
+                tally.leave_out(
+                    &file.display().to_string(),
+                    NotTested::unsupported("its name does not end in .yaml or .yml"),
+                );
             }
-            Err(_) => tally.leave_out(&file.display().to_string(), "it has mistakes"),
+            Err(_) => tally.leave_out(&file.display().to_string(), NotTested::unsupported("it has mistakes")),
         }
     }
     if let Some(exit) = exit {

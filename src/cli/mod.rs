@@ -35,9 +35,9 @@ use std::path::{Path, PathBuf};
 use clap::builder::Styles;
 use clap::builder::styling::{AnsiColor, Effects};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
-use judge::Judged;
+use judge::{Judged, Omission};
 pub use report::OutputFormat;
-use report::{NotRun, Reporter, Style, terminal};
+use report::{Reporter, Style, terminal};
 use tracing_subscriber::filter::Targets;
 use tracing_subscriber::prelude::*;
 use util::exit::{Exit, Failure};
@@ -345,7 +345,7 @@ impl Output {
     fn write_junit(
         &self,
         all: &[Judged],
-        not_run: &[NotRun],
+        not_run: &[Omission],
         gaps: &[report::gate::Gap],
     ) -> Result<(), Failure> {
         let Some(path) = &self.junit else { return Ok(()) };

@@ -8,7 +8,7 @@ use checker::verdict::{Evidence, Verdict};
 use rundir::{PointName, RunRecord, Stage, StepRecord, StepStatus};
 use script::rule::{REACHED, Rule};
 use serde::{Deserialize, Serialize};
-use suite::{Suite, clause};
+use suite::{NotTested, Suite, clause};
 use util::exit::Exit;
 
 use crate::{Check, Item, Judged, RecordedRun};
@@ -27,10 +27,11 @@ pub struct RuleVerdict {
 pub enum RuleOutcome {
     Broken,
     Held,
-    NotTested {
-        /// A clause, which also names the key of the store file that would help.
-        why: String,
-    },
+    #[serde(
+        serialize_with = "NotTested::serialize_with_why",
+        deserialize_with = "NotTested::deserialize_or_why"
+    )]
+    NotTested(NotTested),
 }
 
 impl RuleOutcome {
@@ -38,7 +39,7 @@ impl RuleOutcome {
         match self {
             Self::Broken => "broken",
             Self::Held => "held",
-            Self::NotTested { .. } => "not tested",
+            Self::NotTested(_) => "not tested",
         }
     }
 }
@@ -61,9 +62,9 @@ pub(super) fn add(suite: &Suite, recorded: &RecordedRun, judged: &mut Judged) {
             // What the scenario has missed after the violation would only distract from the proof.
             judged.missed = None;
         }
-        RuleOutcome::NotTested { why } if judged.exit == Exit::AsExpected => {
+        RuleOutcome::NotTested(reason) if judged.exit == Exit::AsExpected => {
             judged.exit = Exit::Vacuous;
-            judged.headline = format!("the rule was not tested: {why}");
+            judged.headline = format!("the rule was not tested: {}", reason.why());
         }
         _ => {}
     }
@@ -82,20 +83,23 @@ fn outcome(rule: &Rule, recorded: &RecordedRun, judged: &Judged) -> RuleOutcome 
     let reason = |step: &StepRecord| step.note.clone().unwrap_or_else(|| step.text());
     let missed = judged.steps.iter().find(|step| step.came == StepStatus::Missed).map(reason);
     let situation = judged.exercised.omission_of(&Item::Situation).map(|omission| omission.to_string());
-    let why = if judged.checks.iter().any(Check::is_violated) {
-        "its scenario has met another violation".to_owned()
+    let undecided = |why: &str| NotTested::Undecided { why: clause(why) };
+    let no_effect = |why: &str| NotTested::NoEffect { why: clause(why) };
+    RuleOutcome::NotTested(if judged.checks.iter().any(Check::is_violated) {
+        undecided("its scenario has met another violation")
     } else if let Some(why) = missed.or(situation).filter(|_| !judged.is_void()) {
-        why
+        no_effect(&why)
     } else if judged.exit != Exit::AsExpected {
-        judged.headline.clone()
+        undecided(&judged.headline)
     } else if rule.cuts_log && !recorded.record.as_ref().is_some_and(has_crashed_at_cut) {
-        "nothing was lost, but no crash came at a cut of the log. Let the store keep less of it after a snapshot, or run `raftcheck hunt`".to_owned()
+        no_effect(
+            "nothing was lost, but no crash came at a cut of the log. Let the store keep less of it after a snapshot, or run `raftcheck hunt`",
+        )
     } else if is_reached {
         return RuleOutcome::Held;
     } else {
-        format!("no step with the label `{REACHED}` was done")
-    };
-    RuleOutcome::NotTested { why: clause(&why) }
+        no_effect(&format!("no step with the label `{REACHED}` was done"))
+    })
 }
 
 fn shows_breach(check: &Check, rule: &Rule, history: &Recording) -> bool {

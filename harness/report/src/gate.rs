@@ -42,7 +42,7 @@ impl GateReport {
         let rank = |rule: &RuleVerdict| match rule.outcome {
             RuleOutcome::Broken => 2,
             RuleOutcome::Held => 1,
-            RuleOutcome::NotTested { .. } => 0,
+            RuleOutcome::NotTested(_) => 0,
         };
         let known = self.rules.iter().position(|known| known.name == rule.name);
         if known.is_some_and(|at| rank(&self.rules[at]) >= rank(&rule)) {
@@ -50,8 +50,8 @@ impl GateReport {
         }
         let what = gap_name(&rule);
         self.not_tested.retain(|gap| gap.what != what);
-        if let RuleOutcome::NotTested { why } = &rule.outcome {
-            self.add_gap(what, why);
+        if let RuleOutcome::NotTested(reason) = &rule.outcome {
+            self.add_gap(what, reason.why());
         }
         match known {
             Some(at) => self.rules[at] = rule,
@@ -125,7 +125,7 @@ fn gap_name(rule: &RuleVerdict) -> String {
 /// One line for a rule. `word` is that of its outcome, which may have colours.
 pub fn rule_line(rule: &RuleVerdict, word: &str) -> String {
     let text = match &rule.outcome {
-        RuleOutcome::NotTested { why } => why,
+        RuleOutcome::NotTested(reason) => &reason.why(),
         RuleOutcome::Broken | RuleOutcome::Held => &rule.says,
     };
     let padding = " ".repeat("not tested".len() - rule.outcome.word().len());
@@ -141,7 +141,7 @@ mod tests {
     }
 
     fn untested(name: &str) -> RuleVerdict {
-        rule(name, RuleOutcome::NotTested { why: "add `leader`".to_owned() })
+        rule(name, RuleOutcome::NotTested(suite::NotTested::unsupported("add `leader`")))
     }
 
     #[test]

@@ -1,6 +1,6 @@
 //! Results for programs: one document at the end, or one line per event.
 
-use judge::Judged;
+use judge::{Judged, Omission};
 use rundir::RunEvent;
 use rundir::plan::Plan;
 use serde::Serialize;
@@ -8,9 +8,9 @@ use serde_json::json;
 use util::exit::Exit;
 use util::stdout::print;
 
+use super::Reporter;
 use super::gate::GateReport;
 use super::kept::KeptTally;
-use super::{NotRun, Reporter};
 
 /// One JSON document with all runs, at the end.
 pub(super) struct Document;
@@ -27,8 +27,15 @@ impl Reporter for Document {
         print(&format!("{:#}\n", json!({ "format": 1, "runs": all })));
     }
 
-    fn concluded(&self, all: &[Judged], not_run: &[NotRun], kept: &KeptTally, gate: &GateReport, exit: Exit) {
-        let problems = Vec::from_iter(not_run.iter().map(|skipped| &skipped.why));
+    fn concluded(
+        &self,
+        all: &[Judged],
+        not_run: &[Omission],
+        kept: &KeptTally,
+        gate: &GateReport,
+        exit: Exit,
+    ) {
+        let problems = Vec::from_iter(not_run.iter().map(|skipped| skipped.reason.why()));
         let mut document = json!({ "format": 1, "exit": exit, "problems": problems, "runs": all });
         if !kept.is_empty() {
             document["kept_suites"] = json!(kept);
@@ -52,7 +59,7 @@ impl Reporter for Lines {
 
     fn finished(&self, _: &[Judged]) {}
 
-    fn concluded(&self, _: &[Judged], _: &[NotRun], _: &KeptTally, gate: &GateReport, _: Exit) {
+    fn concluded(&self, _: &[Judged], _: &[Omission], _: &KeptTally, gate: &GateReport, _: Exit) {
         if !gate.is_empty() {
             line(&json!({ "event": "gate", "gate": gate }));
         }

@@ -9,7 +9,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use checker::verdict::Verdict;
-use judge::Judged;
+use judge::{Judged, Omission};
 use quick_junit::{NonSuccessKind, Property, Report, TestCase, TestCaseStatus, TestSuite};
 use util::exit::Exit;
 use util::files;
@@ -23,16 +23,7 @@ const PROOF_CHARACTERS: usize = 20_000;
 /// The test suite that has a skipped case for each gap of a gate.
 const NOT_TESTED: &str = "not tested";
 
-/// A run that left nothing to judge.
-#[derive(Clone, Debug)]
-pub struct NotRun {
-    /// The suite's name, with that of the cell.
-    pub suite: String,
-    pub exit: Exit,
-    pub why: String,
-}
-
-pub fn write(path: &Path, all: &[Judged], not_run: &[NotRun], gaps: &[Gap]) -> io::Result<()> {
+pub fn write(path: &Path, all: &[Judged], not_run: &[Omission], gaps: &[Gap]) -> io::Result<()> {
     files::replace(path, text(all, not_run, gaps)?.as_bytes())
 }
 
@@ -74,10 +65,11 @@ pub fn write_hunt(
     files::replace(path, report.to_string().map_err(io::Error::other)?.as_bytes())
 }
 
-fn text(all: &[Judged], not_run: &[NotRun], gaps: &[Gap]) -> io::Result<String> {
+fn text(all: &[Judged], not_run: &[Omission], gaps: &[Gap]) -> io::Result<String> {
     let mut suites: BTreeMap<&str, TestSuite> = BTreeMap::new();
     let cases = all.iter().map(|judged| (judged.suite.as_str(), judged_case(judged)));
-    let missing = not_run.iter().map(|skipped| (skipped.suite.as_str(), missing_case(skipped)));
+    let missing =
+        not_run.iter().map(|skipped| (skipped.item.suite().unwrap_or(NOT_TESTED), missing_case(skipped)));
     for (name, mut case) in cases.chain(missing) {
         let suite = suites.entry(name).or_insert_with(|| TestSuite::new(name));
         let before = suite.test_cases.len();
@@ -107,12 +99,12 @@ fn judged_case(judged: &Judged) -> TestCase {
     case
 }
 
-fn missing_case(skipped: &NotRun) -> TestCase {
-    let mut status = match skipped.exit {
+fn missing_case(skipped: &Omission) -> TestCase {
+    let mut status = match skipped.reason.exit() {
         Exit::Unavailable => TestCaseStatus::skipped(),
         _ => TestCaseStatus::non_success(NonSuccessKind::Error),
     };
-    status.set_message(cut::lines(&skipped.why));
+    status.set_message(cut::lines(&skipped.reason.why()));
     TestCase::new("", status)
 }
 
@@ -190,7 +182,7 @@ mod tests {
 
     #[test]
     fn what_could_not_be_run_is_in_the_report() {
-        let missing = |exit, why: &str| NotRun { suite: "etcd".to_owned(), exit, why: why.to_owned() };
+        let missing = |exit, why: &str| Omission::failed("etcd", util::exit::Failure::new(exit, why));
         let missing = [missing(Exit::Unavailable, "no etcd here"), missing(Exit::Harness, "no disk")];
         let text = text(&[judged("kill", 1, "as-expected")], &missing, &[]).unwrap();
         assert_eq!(names(&text), ["etcd", "etcd #2", "kill"]);

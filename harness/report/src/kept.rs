@@ -5,21 +5,17 @@
 use std::collections::BTreeMap;
 
 use checker::history::visible;
+use judge::{Item, Omission};
 use serde::{Deserialize, Serialize};
+use suite::NotTested;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct KeptTally {
     /// The files of the suites that ran. In a dry run, they would run.
     pub ran: Vec<String>,
-    pub not_run: Vec<LeftOut>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LeftOut {
-    pub file: String,
-    /// A clause that follows "because".
-    pub why: String,
+    /// Each item is a file, and each reason is a clause that follows "because".
+    pub not_run: Vec<Omission>,
 }
 
 impl KeptTally {
@@ -28,23 +24,25 @@ impl KeptTally {
     }
 
     pub fn add_run(&mut self, file: &str) {
-        self.not_run.retain(|left_out| left_out.file != file);
+        self.not_run.retain(|left_out| left_out.item.file() != Some(file));
         if self.ran.iter().all(|known| known != file) {
             self.ran.push(file.to_owned());
         }
     }
 
     /// The first reason for a file stays.
-    pub fn leave_out(&mut self, file: &str, why: &str) {
-        let mut known = self.ran.iter().chain(self.not_run.iter().map(|left_out| &left_out.file));
-        if known.all(|known| known != file) {
-            self.not_run.push(LeftOut { file: file.to_owned(), why: why.to_owned() });
+    pub fn leave_out(&mut self, file: &str, reason: NotTested) {
+        let item = Item::File(file.to_owned());
+        if self.ran.iter().all(|known| known != file) && self.not_run.iter().all(|known| known.item != item) {
+            self.not_run.push(Omission { item, reason });
         }
     }
 
     pub fn add(&mut self, other: &Self) {
         other.ran.iter().for_each(|file| self.add_run(file));
-        other.not_run.iter().for_each(|left_out| self.leave_out(&left_out.file, &left_out.why));
+        for Omission { item, reason } in &other.not_run {
+            self.leave_out(&item.to_string(), reason.clone());
+        }
     }
 
     /// The count, and then the suites that are left out, below their reasons. `verb` is "ran" or "would run".
@@ -53,13 +51,13 @@ impl KeptTally {
             return Vec::new();
         }
         let mut lines = vec![format!("{} of {} {verb}", self.ran.len(), self.ran.len() + self.not_run.len())];
-        let mut by_reason: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
-        for LeftOut { file, why } in &self.not_run {
-            by_reason.entry(why).or_default().push(file);
+        let mut by_reason: BTreeMap<String, Vec<String>> = BTreeMap::new();
+        for Omission { item, reason } in &self.not_run {
+            by_reason.entry(reason.why()).or_default().push(item.to_string());
         }
         for (why, files) in by_reason {
-            lines.push(format!("left out, because {}:", visible(why)));
-            lines.extend(files.into_iter().map(|file| format!("  {}", visible(file))));
+            lines.push(format!("left out, because {}:", visible(&why)));
+            lines.extend(files.into_iter().map(|file| format!("  {}", visible(&file))));
         }
         lines
     }
@@ -83,8 +81,8 @@ mod tests {
         let part = |ran, left_out| {
             let mut tally = KeptTally::default();
             tally.add_run(ran);
-            tally.leave_out(left_out, "another part runs it");
-            tally.leave_out("c.yaml", "it is accepted");
+            tally.leave_out(left_out, NotTested::not_chosen("another part runs it"));
+            tally.leave_out("c.yaml", NotTested::not_chosen("it is accepted"));
             tally
         };
         let mut all = part("a.yaml", "b.yaml");

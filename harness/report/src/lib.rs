@@ -18,8 +18,8 @@ pub mod timeline;
 use checker::verdict::{Verdict, render_in_seconds};
 use gate::GateReport;
 use judge::proof::client_name;
-use judge::{Check, Judged, RuleVerdict};
-pub use junit::{FindingCase, NotRun, write as write_junit, write_hunt as write_junit_of_hunt};
+use judge::{Check, Judged, Omission, RuleVerdict};
+pub use junit::{FindingCase, write as write_junit, write_hunt as write_junit_of_hunt};
 use kept::KeptTally;
 pub use progress::with_progress;
 use rundir::RunEvent;
@@ -56,7 +56,7 @@ pub trait Reporter: Sync {
     fn concluded(
         &self,
         all: &[Judged],
-        _not_run: &[NotRun],
+        _not_run: &[Omission],
         _kept: &KeptTally,
         _gate: &GateReport,
         _exit: Exit,

@@ -2,16 +2,16 @@
 //!
 //! Invariant: the time and the fault in force always get their room. The counts and the leader follow if they fit.
 
-use judge::{Judged, RuleVerdict};
+use judge::{Judged, Omission, RuleVerdict};
 use parking_lot::Mutex;
 use rundir::plan::Plan;
 use rundir::{CallCounts, Phase, RunEvent};
 use util::exit::Exit;
 
+use crate::Reporter;
 use crate::gate::GateReport;
 use crate::kept::KeptTally;
 use crate::terminal::{self, Busy, columns, shorten};
-use crate::{NotRun, Reporter};
 
 /// A longer name of a suite would push the fault out.
 const TITLE_MAX: usize = 24;
@@ -84,7 +84,14 @@ impl<R: Reporter> Reporter for WithProgress<R> {
         self.reporter.finished(all);
     }
 
-    fn concluded(&self, all: &[Judged], not_run: &[NotRun], kept: &KeptTally, gate: &GateReport, exit: Exit) {
+    fn concluded(
+        &self,
+        all: &[Judged],
+        not_run: &[Omission],
+        kept: &KeptTally,
+        gate: &GateReport,
+        exit: Exit,
+    ) {
         self.progress.lock().line = None;
         self.reporter.concluded(all, not_run, kept, gate, exit);
     }

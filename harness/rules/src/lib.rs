@@ -76,7 +76,11 @@ impl Checklist {
     pub fn untested(&self, name: &str, why: &str) -> RuleVerdict {
         let says =
             self.rule(name).into_iter().flat_map(|(_, rule)| file::words(&rule.value, "says")).collect();
-        RuleVerdict { name: name.to_owned(), says, outcome: RuleOutcome::NotTested { why: why.to_owned() } }
+        RuleVerdict {
+            name: name.to_owned(),
+            says,
+            outcome: RuleOutcome::NotTested(suite::NotTested::unsupported(why)),
+        }
     }
 
     /// The habits that the store file shows. The others are those of Raft as in the paper, until a run has measured them.

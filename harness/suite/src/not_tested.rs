@@ -1,8 +1,8 @@
 //! Why something was not tested, and what the user can do about that. Runs, hunts and the rows of `ask --store` all give these reasons.
 
 use checker::history::visible;
-use serde::{Deserialize, Serialize};
-use util::exit::Exit;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use util::exit::{Exit, Failure};
 
 use crate::scenario::ClusterSize;
 use crate::{Language, localized};
@@ -59,9 +59,59 @@ pub enum NotTested {
     NotReached { what: String },
     /// No check has judged it, or the run came to no verdict.
     Undecided { why: String },
+    /// An error has kept it from running, and gives the command this exit code.
+    Failed { exit: Exit, why: String },
+    /// An older release has stored only the sentence, or a later one has stored a reason that this one does not know.
+    Other { why: String },
+}
+
+impl From<Failure> for NotTested {
+    fn from(Failure { exit, message }: Failure) -> Self {
+        Self::Failed { exit, why: message }
+    }
 }
 
 impl NotTested {
+    pub fn unsupported(why: impl Into<String>) -> Self {
+        Self::Unsupported { why: why.into() }
+    }
+
+    pub fn not_chosen(why: impl Into<String>) -> Self {
+        Self::NotChosen { why: why.into(), option: None }
+    }
+
+    pub fn missing_keys(keys: &[impl AsRef<str>]) -> Self {
+        Self::MissingKeys { keys: keys.iter().map(|key| key.as_ref().to_owned()).collect() }
+    }
+
+    /// Writes the fields of the reason, and always a `why`.
+    pub fn serialize_with_why<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        #[derive(Serialize)]
+        struct WithWhy<'a> {
+            #[serde(flatten)]
+            reason: &'a NotTested,
+            #[serde(skip_serializing_if = "Option::is_none")]
+            why: Option<String>,
+        }
+        let why = self.stated_why().is_none().then(|| self.why());
+        WithWhy { reason: self, why }.serialize(serializer)
+    }
+
+    /// Reads a reason, or else a `why` that stands alone or beside an `exit`.
+    pub fn deserialize_or_why<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        #[derive(Deserialize)]
+        #[serde(untagged)]
+        enum Stored {
+            Typed(NotTested),
+            Sentence { exit: Option<Exit>, why: String },
+        }
+        Ok(match Stored::deserialize(deserializer)? {
+            Stored::Typed(reason) => reason,
+            Stored::Sentence { exit: Some(exit), why } => Self::Failed { exit, why },
+            Stored::Sentence { exit: None, why } => Self::Other { why },
+        })
+    }
+
     /// Whether the question makes no sense for this store, so that nothing is missing.
     pub fn is_inapplicable(&self) -> bool {
         matches!(self, Self::ClusterSize { .. } | Self::KeepsNothing | Self::Unsupported { .. })
@@ -75,6 +125,7 @@ impl NotTested {
     pub fn exit(&self) -> Exit {
         match self {
             Self::Host { .. } => Exit::Unavailable,
+            Self::Failed { exit, .. } => *exit,
             Self::NoStart { .. }
             | Self::NoEffect { .. }
             | Self::NotReached { .. }
@@ -84,7 +135,8 @@ impl NotTested {
             | Self::KeepsNothing
             | Self::NoOldVersion
             | Self::NotChosen { .. }
-            | Self::Unsupported { .. } => Exit::Vacuous,
+            | Self::Unsupported { .. }
+            | Self::Other { .. } => Exit::Vacuous,
         }
     }
 
@@ -94,13 +146,25 @@ impl NotTested {
             Self::MissingKeys { keys } => format!("add `{}` to the store file", keys.join("` and `")),
             Self::NoOldVersion => "name the old version under `upgrade` in the store file".to_owned(),
             Self::NotReached { what } => format!("the run never reached {what}"),
-            Self::ClusterSize { .. } | Self::KeepsNothing => self.brief(Language::En),
+            _ => self.stated_why().map_or_else(|| self.brief(Language::En), str::to_owned),
+        }
+    }
+
+    fn stated_why(&self) -> Option<&str> {
+        match self {
             Self::Unsupported { why }
             | Self::NotChosen { why, .. }
             | Self::Host { why, .. }
             | Self::NoStart { why }
             | Self::NoEffect { why }
-            | Self::Undecided { why } => why.clone(),
+            | Self::Undecided { why }
+            | Self::Failed { why, .. }
+            | Self::Other { why } => Some(why),
+            Self::MissingKeys { .. }
+            | Self::ClusterSize { .. }
+            | Self::KeepsNothing
+            | Self::NoOldVersion
+            | Self::NotReached { .. } => None,
         }
     }
 
@@ -124,7 +188,9 @@ impl NotTested {
             Self::NoEffect { .. } | Self::NotReached { .. } => {
                 localized!(language, "该情形没有出现", "the situation did not come about")
             }
-            Self::Undecided { .. } => localized!(language, "无法判定", "undecided"),
+            Self::Undecided { .. } | Self::Failed { .. } | Self::Other { .. } => {
+                localized!(language, "无法判定", "undecided")
+            }
         }
     }
 
@@ -189,7 +255,7 @@ impl NotTested {
                     "The run does not show that this situation came about: {why}."
                 )
             }
-            Self::Undecided { why } => {
+            Self::Undecided { why } | Self::Failed { why, .. } | Self::Other { why } => {
                 let why = clause(why);
                 localized!(language, "无法判定这次运行：{why}。", "The run could not be judged: {why}.")
             }

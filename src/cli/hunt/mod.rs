@@ -36,7 +36,7 @@ use report::html;
 use report::kept::KeptTally;
 use report::terminal::{self, note};
 use runs::part::Part;
-use suite::{Language, Replaced, Suite};
+use suite::{Language, NotTested, Replaced, Suite};
 use util::exit::{Exit, Failure};
 use util::stdout;
 
@@ -346,9 +346,10 @@ fn kept(
 ) -> Result<Vec<KeptSuite>, Failure> {
     let mut kept = Vec::new();
     if args.no_found {
-        own.suites
-            .iter()
-            .for_each(|suite| left_out.leave_out(&suite.file.display().to_string(), kept_suites::NO_FOUND));
+        for suite in &own.suites {
+            left_out
+                .leave_out(&suite.file.display().to_string(), NotTested::not_chosen(kept_suites::NO_FOUND));
+        }
         return Ok(kept);
     }
     for loaded in kept_suites::load(&Vec::from_iter(&own.suites), left_out)? {

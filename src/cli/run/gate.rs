@@ -9,6 +9,7 @@ use hunt::found::selection::{Selected, Selection};
 use hunt::found::{self, Wanted};
 use report::kept::KeptTally;
 use report::terminal::note;
+use suite::NotTested;
 use util::exit::Failure;
 
 use super::share::Share;
@@ -41,7 +42,7 @@ pub(super) fn kept_suites(
             if switched_off.is_some() { Default::default() } else { kept_suites::accepted(subject)? };
         for suite in &subject.suites {
             if let Some(why) = switched_off.or(accepted.has_suite(&suite.file).then_some(found::ACCEPTED)) {
-                tally.leave_out(&suite.file.display().to_string(), why);
+                tally.leave_out(&suite.file.display().to_string(), NotTested::not_chosen(why));
             } else if chosen.iter().all(|known| known.file != suite.file) {
                 chosen.push(suite);
             }
@@ -49,9 +50,9 @@ pub(super) fn kept_suites(
     }
     // A suite that the command line names is counted under that name.
     let named: Vec<PathBuf> = named.iter().filter_map(|loaded| fs::canonicalize(&loaded.file).ok()).collect();
-    tally
-        .not_run
-        .retain(|left_out| !fs::canonicalize(&left_out.file).is_ok_and(|file| named.contains(&file)));
+    tally.not_run.retain(|left_out| {
+        !fs::canonicalize(left_out.item.to_string()).is_ok_and(|file| named.contains(&file))
+    });
     let kept = kept_suites::load(&chosen, &mut tally)?;
     kept.iter().for_each(|loaded| note(&format!("note: a known finding runs first: {}", loaded.file)));
     let has_store_file = args.store.as_deref().is_some_and(Path::is_file);
@@ -99,11 +100,12 @@ pub(super) fn count(
     let share = Share::of(args, loaded);
     for suite in loaded.iter().filter(|loaded| is_kept(args, loaded)) {
         if share.runs_of(suite).next().is_none() {
-            tally.leave_out(&suite.file, "it belongs to another part");
+            tally.leave_out(&suite.file, NotTested::not_chosen("it belongs to another part"));
         } else if has_run(suite) {
             tally.add_run(&suite.file);
         } else {
-            tally.leave_out(&suite.file, "its run could not start, or was interrupted");
+            let why = "its run could not start, or was interrupted".to_owned();
+            tally.leave_out(&suite.file, NotTested::Undecided { why });
         }
     }
 }

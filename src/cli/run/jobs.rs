@@ -1,8 +1,8 @@
 //! The runs of a command: which there are, in which order they are made, and how many side by side.
 
-use judge::Judged;
+use judge::{Judged, Omission};
 use parking_lot::Mutex;
-use report::{NotRun, Reporter};
+use report::Reporter;
 use rundir::plan::{Demands, Packets};
 use runs::workers::{Admission, Capacity};
 use runs::{After, Guests, RunRequest, run_files};
@@ -53,7 +53,7 @@ pub(super) fn carry_out(
     jobs: &[Job<'_>],
     reporter: &dyn Reporter,
     part_file: Option<&PartFile>,
-) -> (Vec<Judged>, Vec<NotRun>) {
+) -> (Vec<Judged>, Vec<Omission>) {
     let mut judged = Vec::new();
     let mut failures = Vec::new();
     let reporting = Mutex::new(());
@@ -73,10 +73,9 @@ pub(super) fn carry_out(
                 }
                 util::panics::contain(|| reporter.judged(&done)).map(|()| (*number, done))
             };
-            Some(done.and_then(report).map_err(|error| NotRun {
-                suite: job.loaded.suite.title(),
-                exit: Exit::Harness,
-                why: format!("{} seed {}: {error}", job.loaded.file, job.seed),
+            Some(done.and_then(report).map_err(|error| {
+                let message = format!("{} seed {}: {error}", job.loaded.file, job.seed);
+                Omission::failed(job.loaded.suite.title(), Failure::harness(message))
             }))
         };
         for result in runner().in_order(capacity.most, &numbers, work, |_| ()).into_iter().flatten() {

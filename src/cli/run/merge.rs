@@ -1,9 +1,9 @@
 //! `raftcheck run --merge`: the results of the parts of one command, as one report and one exit code.
 
-use judge::RuleOutcome;
+use judge::{Omission, RuleOutcome};
 use report::gate::GateReport;
 use report::kept::KeptTally;
-use report::{NotRun, terminal};
+use report::terminal;
 use runs::part::merge;
 use util::exit::{Exit, Failure};
 
@@ -22,15 +22,15 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         ));
     }
     let parts = files.iter().map(|file| RunPart::read(file)).collect::<Result<Vec<_>, _>>()?;
-    let mut not_run: Vec<NotRun> = Vec::new();
-    for skipped in parts.iter().flat_map(RunPart::not_run) {
+    let mut not_run: Vec<Omission> = Vec::new();
+    for skipped in parts.iter().flat_map(|part| &part.not_run) {
         // Every part reports a store that is not installed.
-        if not_run.iter().all(|known| known.suite != skipped.suite || known.why != skipped.why) {
-            not_run.push(skipped);
+        if !not_run.contains(skipped) {
+            not_run.push(skipped.clone());
         }
     }
     for problem in merge::problems(&parts) {
-        not_run.push(NotRun { suite: "parts".to_owned(), exit: problem.exit(), why: problem.to_string() });
+        not_run.push(Omission::failed("parts", Failure::new(problem.exit(), problem)));
     }
     not_run.extend(parts.iter().filter_map(RunPart::unexplained_failure));
     if let Some(warning) = merge::warning(&parts) {
@@ -47,8 +47,8 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     judged.iter().for_each(|run| reporter.judged(run));
     gate.rules
         .iter()
-        .filter(|rule| matches!(rule.outcome, RuleOutcome::NotTested { .. }))
+        .filter(|rule| matches!(rule.outcome, RuleOutcome::NotTested(_)))
         .for_each(|rule| reporter.left_out(rule));
-    not_run.iter().for_each(|skipped| terminal::note(&format!("error: {}", skipped.why)));
+    not_run.iter().for_each(|skipped| terminal::note(&format!("error: {skipped}")));
     Ok(super::conclude(args, Outcome { judged, not_run, kept, gate }, reporter.as_ref(), None))
 }

@@ -27,11 +27,11 @@ use failover::Measurements;
 use gate::is_kept;
 use hunt::found;
 use jobs::Job;
-use judge::Judged;
+use judge::{Judged, Omission};
 use part_file::PartFile;
+use report::Reporter;
 use report::gate::GateReport;
 use report::kept::KeptTally;
-use report::{NotRun, Reporter};
 use report::{OutputFormat, terminal};
 use runs::part::Part;
 use runs::random_seed;
@@ -208,7 +208,7 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
         super::overview::announce(&args.out);
     }
     for failure in &failures {
-        terminal::note(&format!("error: {}", failure.why));
+        terminal::note(&format!("error: {failure}"));
     }
     not_run.extend(failures);
     Ok(conclude(args, Outcome { judged, not_run, kept, gate }, reporter.as_ref(), part_file.as_ref()))
@@ -247,15 +247,18 @@ fn conclude(
 /// All that a command, or one part of it, has found.
 struct Outcome {
     judged: Vec<Judged>,
-    not_run: Vec<NotRun>,
+    not_run: Vec<Omission>,
     kept: KeptTally,
     gate: GateReport,
 }
 
 impl Outcome {
     fn exit(&self) -> Exit {
-        let exits =
-            self.judged.iter().map(|run| run.exit).chain(self.not_run.iter().map(|skipped| skipped.exit));
+        let exits = self
+            .judged
+            .iter()
+            .map(|run| run.exit)
+            .chain(self.not_run.iter().map(|skipped| skipped.reason.exit()));
         exits.fold(Exit::AsExpected, Exit::worst)
     }
 
@@ -332,7 +335,7 @@ fn wanted(args: &Args, sources: &[Source], rules: Option<&mut Rules>) -> Result<
 
 /// Leaves out the suites whose system is not on this host, and says how to get it, and those whose faults the chosen network cannot
 /// make.
-fn probe(loaded: &[LoadedSuite]) -> (Vec<(LoadedSuite, String)>, Vec<NotRun>) {
+fn probe(loaded: &[LoadedSuite]) -> (Vec<(LoadedSuite, String)>, Vec<Omission>) {
     let mut ready = Vec::new();
     let mut not_run = Vec::new();
     for entry in loaded {
@@ -341,11 +344,10 @@ fn probe(loaded: &[LoadedSuite]) -> (Vec<(LoadedSuite, String)>, Vec<NotRun>) {
         drop(waiting);
         match probed {
             Ok(version) => ready.push((entry.clone(), version)),
-            Err(failure) => not_run.push(NotRun {
-                suite: entry.suite.title(),
-                why: failure.to_string(),
-                exit: failure::print(failure),
-            }),
+            Err(failure) => {
+                not_run.push(Omission::failed(entry.suite.title(), failure.clone()));
+                failure::print(failure);
+            }
         }
     }
     (ready, not_run)

@@ -7,11 +7,11 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use judge::Judged;
+use judge::{Judged, Omission};
 use parking_lot::{Mutex, MutexGuard};
 use report::gate::GateReport;
 use report::kept::KeptTally;
-use report::{NotRun, terminal};
+use report::terminal;
 use runs::StoreMatch;
 use runs::part::Part;
 use runs::part::merge::{self, PartResult};
@@ -42,7 +42,7 @@ pub(in crate::cli) struct RunPart {
     /// `None` until the part has finished.
     exit: Option<Exit>,
     pub(super) runs: Vec<Judged>,
-    not_run: Vec<Skipped>,
+    pub(super) not_run: Vec<Omission>,
     #[serde(default, skip_serializing_if = "KeptTally::is_empty")]
     pub(in crate::cli) kept_suites: KeptTally,
     #[serde(default, skip_serializing_if = "GateReport::is_empty")]
@@ -60,13 +60,6 @@ struct StoreId {
     name: String,
     version: String,
     fingerprint: String,
-}
-
-#[derive(Serialize, Deserialize)]
-struct Skipped {
-    suite: String,
-    exit: Exit,
-    why: String,
 }
 
 impl RunPart {
@@ -88,21 +81,16 @@ impl RunPart {
         Ok(stored)
     }
 
-    pub(super) fn not_run(&self) -> impl Iterator<Item = NotRun> {
-        self.not_run.iter().map(|skipped| NotRun {
-            suite: skipped.suite.clone(),
-            exit: skipped.exit,
-            why: skipped.why.clone(),
-        })
-    }
-
     /// The part's own exit code, if none of its runs or skipped suites has that code.
-    pub(super) fn unexplained_failure(&self) -> Option<NotRun> {
+    pub(super) fn unexplained_failure(&self) -> Option<Omission> {
         let exit = self.exit.filter(|exit| *exit != Exit::AsExpected)?;
-        let mut explained =
-            self.runs.iter().map(|run| run.exit).chain(self.not_run.iter().map(|skipped| skipped.exit));
+        let mut explained = self
+            .runs
+            .iter()
+            .map(|run| run.exit)
+            .chain(self.not_run.iter().map(|skipped| skipped.reason.exit()));
         let why = merge::failed_part(self, exit);
-        (!explained.any(|code| code == exit)).then(|| NotRun { suite: "parts".to_owned(), exit, why })
+        (!explained.any(|code| code == exit)).then(|| Omission::failed("parts", Failure::new(exit, why)))
     }
 
     fn write(&self) -> Result<(), Failure> {
@@ -244,12 +232,7 @@ impl PartFile {
         result.runs = outcome.judged.clone();
         result.kept_suites = outcome.kept.clone();
         result.gate = outcome.gate.clone();
-        let skipped = |skipped: &NotRun| Skipped {
-            suite: skipped.suite.clone(),
-            exit: skipped.exit,
-            why: skipped.why.clone(),
-        };
-        result.not_run = outcome.not_run.iter().map(skipped).collect();
+        result.not_run = outcome.not_run.clone();
         if !crate::interrupt::interrupted() {
             result.exit = Some(exit);
         }

@@ -7,6 +7,7 @@
 use std::path::{Path, PathBuf};
 
 use report::kept::KeptTally;
+use suite::NotTested;
 
 use super::FOLDER;
 use super::folders::{self, Folder, NamedStore, Origin};
@@ -60,13 +61,13 @@ pub fn select(wanted: &[Wanted], named: Option<&Path>, suite_folders: &[PathBuf]
     for folder in &folders {
         if let Some(error) = &folder.error {
             let why = format!("this folder cannot be read: {}", error.kind());
-            left_out.leave_out(&folder.path.display().to_string(), &why);
+            left_out.leave_out(&folder.path.display().to_string(), NotTested::Host { lack: None, why });
         }
         for (file, store) in &folder.suites {
             let is_selected =
                 subjects.iter().flat_map(|subject| &subject.suites).any(|suite| suite.file == *file);
             if !is_selected && let Some(why) = why_left_out(folder, store, wanted) {
-                left_out.leave_out(&file.display().to_string(), &why);
+                left_out.leave_out(&file.display().to_string(), NotTested::not_chosen(why));
             }
         }
     }

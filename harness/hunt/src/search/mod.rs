@@ -41,7 +41,7 @@ use runs::failover::Cache;
 use runs::part::Part;
 use runs::run_pool::RunPool;
 use runs::workers::{Capacity, Executor, Workers};
-use suite::Language;
+use suite::{Language, NotTested};
 use util::exit::Failure;
 
 use self::calibration::Measurements;
@@ -174,9 +174,9 @@ impl Search<'_> {
             if retests.has_run(kept) {
                 tally.add_run(&kept.file);
             } else if kept.is_accepted {
-                tally.leave_out(&kept.file, found::ACCEPTED);
+                tally.leave_out(&kept.file, NotTested::not_chosen(found::ACCEPTED));
             } else {
-                tally.leave_out(&kept.file, "the hunt ended first");
+                tally.leave_out(&kept.file, NotTested::Undecided { why: "the hunt ended first".to_owned() });
             }
         }
         tally

@@ -8,7 +8,7 @@ use std::fmt::Write as _;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use checker::verdict::{counted, seconds};
-use judge::{Check, Judged, RuleOutcome, RuleVerdict};
+use judge::{Check, Judged, Omission, RuleOutcome, RuleVerdict};
 use rundir::plan::Plan;
 use rundir::{CallCounts, RunEvent, StepRecord, StepStatus};
 use util::exit::Exit;
@@ -16,7 +16,7 @@ use util::shell;
 
 use super::gate::{self, GateReport};
 use super::kept::KeptTally;
-use super::{NotRun, OutputFormat, Reporter, Style, with_progress};
+use super::{OutputFormat, Reporter, Style, with_progress};
 use crate::terminal;
 
 /// How much is shown of what went as expected.
@@ -85,7 +85,14 @@ impl Reporter for Human {
         }
     }
 
-    fn concluded(&self, all: &[Judged], not_run: &[NotRun], kept: &KeptTally, gate: &GateReport, exit: Exit) {
+    fn concluded(
+        &self,
+        all: &[Judged],
+        not_run: &[Omission],
+        kept: &KeptTally,
+        gate: &GateReport,
+        exit: Exit,
+    ) {
         if !kept.is_empty() {
             terminal::print(&format!("\n{}", kept.text("ran")));
         }
@@ -113,7 +120,7 @@ fn rule_line(rule: &RuleVerdict, style: Style) -> String {
     let word = match rule.outcome {
         RuleOutcome::Broken => style.bad(word),
         RuleOutcome::Held => style.good(word),
-        RuleOutcome::NotTested { .. } => style.warn(word),
+        RuleOutcome::NotTested(_) => style.warn(word),
     };
     gate::rule_line(rule, &word)
 }
@@ -308,7 +315,7 @@ fn details(judged: &Judged, detail: Detail, style: Style) -> String {
 }
 
 /// The last lines of several runs. They end with the verdict of the command.
-fn conclusion(all: &[Judged], not_run: &[NotRun], exit: Exit, style: Style) -> String {
+fn conclusion(all: &[Judged], not_run: &[Omission], exit: Exit, style: Style) -> String {
     let of_runs = all.iter().fold(Exit::AsExpected, |worst, judged| worst.worst(judged.exit));
     // The totals count only runs with a directory, so they must not stand alone if others are missing.
     let reason = match not_run.len() as u64 {
