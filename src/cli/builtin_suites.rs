@@ -54,19 +54,13 @@ pub(super) fn is_meant(word: &std::path::Path) -> bool {
 
 /// Whether a word of the command line stands for the rules. A file or folder of that name comes first.
 pub(super) fn means_rules(word: &std::path::Path) -> bool {
-    word == rules::NAME && !word.exists()
+    word == gate::rules::NAME && !word.exists()
 }
 
 /// Whether a store can run the built-in suite of this name.
-pub(super) fn fits(
-    name: &str,
-    replaced: suite::Replaced<'_>,
-    sets: &[String],
-    registry: &suite::Registry,
-) -> bool {
-    find(name).is_some_and(|built_in| {
-        suite::read_file_for(replaced, name, built_in.text.as_bytes(), sets, registry).is_ok()
-    })
+pub(super) fn fits(name: &str, target: &suite::Target, registry: &suite::Registry) -> bool {
+    find(name)
+        .is_some_and(|built_in| suite::read_for(name, built_in.text.as_bytes(), target, registry).is_ok())
 }
 
 #[cfg(test)]

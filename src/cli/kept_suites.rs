@@ -9,12 +9,13 @@ use hunt::found::selection::{self, OfSubject, Selected, Selection};
 use hunt::found::{self, Wanted};
 use report::kept::KeptTally;
 use report::terminal::note;
-use suite::{NotTested, Replaced};
+use suite::{NotTested, Target};
 use util::exit::Failure;
 use util::shell;
 
 use super::failure;
-use super::run::sources::{self, LoadedSuite, Source};
+use super::run::sources::{self, Source};
+use gate::LoadedSuite;
 
 pub(super) const NO_FOUND: &str = "--no-found is given";
 
@@ -68,7 +69,7 @@ pub(super) fn load(suites: &[&Selected], tally: &mut KeptTally) -> Result<Vec<Lo
             None => Source::File(file.clone()),
         };
         match sources::check_ending(file)
-            .and_then(|()| sources::load(&[source], &[], None, Replaced::default()))
+            .and_then(|()| sources::load(&[source], &Target::default(), &suite::registry().into()))
         {
             Ok(loaded) => all.extend(loaded),
             Err(failure) if *is_exact => exit = Some(failure::print(failure)),

@@ -234,7 +234,7 @@ fn carried_suite(suite: BuiltinSuite) -> Item {
 
 fn rules_of_raft() -> Item {
     let summary = "Puts each safety rule of Raft to the test with a directed scenario".to_owned();
-    Item { name: rules::NAME.to_owned(), summary, page: rules::TEXT.to_owned() }
+    Item { name: gate::rules::NAME.to_owned(), summary, page: gate::rules::TEXT.to_owned() }
 }
 
 /// A list item whose page consists of its one-sentence summary.

@@ -69,11 +69,9 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
 /// The command that runs the first suite that fits the store as it was tried. One node has no partition, for example.
 fn first_run(args: &Args, store: &Path, nodes: u16, registry: &suite::Registry) -> Option<String> {
     let name = store.display().to_string();
-    let replaced = suite::Replaced { nodes: args.nodes, ..suite::Replaced::store(&name) };
+    let target = suite::Target { nodes: args.nodes, sets: args.set.clone(), ..suite::Target::store(&name) };
     // A file or folder of that name would be run instead.
-    let fits = |suite: &&str| {
-        !Path::new(suite).exists() && builtin_suites::fits(suite, replaced, &args.set, registry)
-    };
+    let fits = |suite: &&str| !Path::new(suite).exists() && builtin_suites::fits(suite, &target, registry);
     let suite = (nodes > 1).then_some("partition").into_iter().chain(["kill", "pause", "race"]).find(fits)?;
     Some(format!("raftcheck run {suite} --store {}", shell::path(store)))
 }
@@ -95,17 +93,9 @@ fn read(args: &Args, name: &str, registry: &suite::Registry) -> Result<suite::Su
         "version: 1\nname: try\nsystem: {{ use: {}, nodes: {NODES} }}\nworkload: {{ kind: register, mix: {{ read: 1, write: 1 }} }}\nduration: 1s\n",
         serde_json::Value::from(name)
     );
-    let read = suite::read_file_for(
-        suite::Replaced {
-            nodes: args.nodes.or_else(|| registry.system(name)?.facts.sizes.first().copied()),
-            ..suite::Replaced::store(name)
-        },
-        "the store",
-        text.as_bytes(),
-        &args.set,
-        registry,
-    );
-    read.map(|(mut file, _)| file.suites.swap_remove(0)).map_err(|problems| {
+    let nodes = args.nodes.or_else(|| registry.system(name)?.facts.sizes.first().copied());
+    let target = suite::Target { nodes, sets: args.set.clone(), ..suite::Target::store(name) };
+    suite::read_for("the store", text.as_bytes(), &target, registry).map_err(|problems| {
         terminal::note(&problems.to_string());
         failure::printed(Exit::Usage)
     })

@@ -26,7 +26,7 @@ const HARNESS: [&str; 20] = [
     "preflight",
     "report",
     "runs",
-    "rules",
+    "gate",
     "episodes",
     "shrink",
     "hunt",

@@ -13,8 +13,8 @@ use rundir::plan::Demands;
 use runs::failover::{self, Cache};
 use runs::{RunRequest, Runner};
 use stores::isolation::{Level, TransactionOptions};
-use suite::scenario::{Case, ClusterSize, Fitted};
-use suite::{Bilingual, Language, NotTested, Suite, localized};
+use suite::scenario::ClusterSize;
+use suite::{Bilingual, Case, Fitted, Language, NotTested, Suite, localized};
 use util::exit::{Exit, Failure};
 
 use crate::NS_PER_MS;
@@ -184,7 +184,7 @@ impl Examiner {
         let seen = Observation::new(&judgement, fitted.failover_ns);
         answer.complaints = Some(seen.complaints.iter().map(|complaint| complaint.check.clone()).collect());
         let baseline = Baseline {
-            situation: &fitted.situation,
+            situation: fitted.situation.as_ref().unwrap_or(&row.situation),
             failover_ns: fitted.failover_ns,
             limit_ms: self.bench.subject.outage_limit_ms,
             control,
@@ -342,7 +342,7 @@ fn has_own_violation(answer: &Answer, control: &Control) -> bool {
 /// Notes on how the store file limits the answer: it has no `leader`, or promises less than linearizability.
 fn limits(fitted: &Fitted) -> Vec<Bilingual> {
     let mut notes = Vec::new();
-    if fitted.hits_any_node {
+    if fitted.hits_any_node() {
         notes.push(Bilingual::new(|language| {
             localized!(
                 language,

@@ -4,8 +4,7 @@
 //! would have been refused.
 
 use runs::Runner;
-use suite::scenario::Case;
-use suite::{Lack, Language, NotTested, localized};
+use suite::{Case, Lack, Language, NotTested, localized};
 use util::exit::{Exit, Failure};
 
 use crate::answer::Answer;

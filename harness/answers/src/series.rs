@@ -4,11 +4,10 @@
 //! if its worst case was tested, and no run has left a node in doubt. All runs are judged by the same limit, however long their
 //! faults last.
 
-use suite::scenario::Case;
+use suite::{Case, NotTested};
 
 use crate::NS_PER_MS;
 use crate::answer::{Answer, AnswerVerdict, Data, RunResult, Service, Stall};
-use suite::NotTested;
 
 /// A race is run this often.
 const RACE_RUNS: usize = 3;

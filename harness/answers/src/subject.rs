@@ -3,8 +3,7 @@
 use runs::{Runner, StoreMatch};
 use serde::{Deserialize, Serialize};
 use stores::system::NodeId;
-use suite::scenario::{self, Case, Fitted, ScenarioSource, Unfit};
-use suite::{NotTested, Registry, Replaced, Suite};
+use suite::{Case, FitError, Fitted, Measured, NotTested, Registry, Source, Suite, Target};
 use util::exit::Failure;
 use util::shell;
 
@@ -94,11 +93,7 @@ impl Subject {
         workload: Option<&str>,
         failover_ns: Option<u64>,
     ) -> Result<Suite, Failure> {
-        match self.fit_with(
-            &rows::control()?,
-            Case::Worst,
-            Replaced { workload, failover_ns, ..Replaced::default() },
-        )? {
+        match self.fit_with(&rows::control()?, Case::Worst, workload, failover_ns)? {
             Ok(fitted) => Ok(fitted.suite),
             Err(obstacle) => {
                 let store = self.store.as_deref().unwrap_or("the bundled node");
@@ -115,31 +110,33 @@ impl Subject {
         case: Case,
         failover_ns: Option<u64>,
     ) -> Result<Result<Fitted, NotTested>, Failure> {
-        self.fit_with(row, case, Replaced { failover_ns, ..Replaced::default() })
+        self.fit_with(row, case, None, failover_ns)
     }
 
     fn fit_with(
         &self,
         row: &Row,
         case: Case,
-        replaced: Replaced<'_>,
+        workload: Option<&str>,
+        failover_ns: Option<u64>,
     ) -> Result<Result<Fitted, NotTested>, Failure> {
-        let replaced = Replaced { store: self.store.as_deref(), nodes: self.nodes, ..replaced };
-        let source = ScenarioSource {
-            file: &row.question,
-            bytes: row.text.as_bytes(),
-            cell: &row.situation.cell,
+        let target = Target {
+            store: self.store.clone(),
+            sets: self.sets.clone(),
+            workload: workload.map(str::to_owned),
+            nodes: self.nodes,
             case,
+            measured: Measured { failover_ns, ..Measured::default() },
+            ..Target::default()
         };
-        Ok(match scenario::fit(replaced, source, &self.sets, &self.registry) {
-            Ok(fitted) => Ok(fitted),
-            Err(Unfit::Keys(keys)) => Err(NotTested::MissingKeys { keys }),
-            Err(Unfit::Size(needs)) => Err(NotTested::ClusterSize { needs }),
-            Err(Unfit::KeepsNothing) => Err(NotTested::KeepsNothing),
-            Err(Unfit::NoOldVersion) => Err(NotTested::NoOldVersion),
-            Err(Unfit::Unsupported(why)) => Err(NotTested::Unsupported { why }),
-            Err(Unfit::Invalid(problems)) => return Err(Failure::usage(problems.message())),
-        })
+        let source = Source::read(&row.question, row.text.as_bytes()).map_err(FitError::Invalid);
+        match source
+            .and_then(|source| suite::fit(&source, Some(&row.situation.cell), &target, &self.registry))
+        {
+            Ok(fitted) => Ok(Ok(fitted)),
+            Err(FitError::NotTested(reason)) => Ok(Err(reason)),
+            Err(FitError::Invalid(problems)) => Err(Failure::usage(problems.message())),
+        }
     }
 
     /// The command that asks this row again. The plan of a run adds the settings and the seed.

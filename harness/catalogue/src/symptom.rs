@@ -46,7 +46,7 @@ impl CauseTest {
         match self {
             CauseTest::Rules(names) => {
                 let cells: String = names.iter().map(|name| format!(" --cell {name}")).collect();
-                format!("raftcheck run {}{cells}", rules::NAME)
+                format!("raftcheck run {}{cells}", gate::rules::NAME)
             }
             CauseTest::Suite(name) => format!("raftcheck run {name}"),
             CauseTest::Scenario(name) => format!("raftcheck ask {name}"),
@@ -55,8 +55,8 @@ impl CauseTest {
 
     /// The rules that name this question as their explanation, if there are any.
     pub fn of_rules_on(question: &str) -> Option<Self> {
-        let file = rules::RuleFile::built_in();
-        let names = file.names().filter(|name| file.question(name) == Some(question));
+        let file = gate::rules::built_in();
+        let names = file.rules().filter(|name| file.text_of_rule(name, "question") == Some(question));
         Some(Vec::from_iter(names.map(str::to_owned))).filter(|names| !names.is_empty()).map(Self::Rules)
     }
 }

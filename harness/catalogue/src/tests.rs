@@ -109,7 +109,7 @@ fn every_question_is_in_a_menu() {
 #[test]
 fn every_cause_of_a_symptom_names_a_question_and_a_test_that_exist() {
     let index = black_box::BlackBoxIndex::read().unwrap();
-    let rules = rules::RuleFile::built_in();
+    let rules = gate::rules::built_in();
     let suites = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../suites");
     let symptoms = catalogue().group(SYMPTOMS);
     assert!(symptoms.len() >= 20);
@@ -120,7 +120,7 @@ fn every_cause_of_a_symptom_names_a_question_and_a_test_that_exist() {
             assert!(Heading::of(question).is_some_and(|heading| !heading.is_symptom()), "{id}: {question}");
             let exists = match test {
                 CauseTest::Rules(names) => {
-                    !names.is_empty() && names.iter().all(|name| rules.names().any(|rule| rule == name))
+                    !names.is_empty() && names.iter().all(|name| rules.rules().any(|rule| rule == name))
                 }
                 CauseTest::Suite(name) => suites.join(format!("{name}.yaml")).is_file(),
                 CauseTest::Scenario(name) => {

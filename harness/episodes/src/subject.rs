@@ -124,23 +124,15 @@ impl Subject {
     pub fn from_store(name: &str, sets: &[String], registry: &Registry) -> Result<Self, Failure> {
         let mut bases = Vec::new();
         let mut problem = None;
+        let target = suite::Target { sets: sets.to_vec(), ..suite::Target::store(name) };
         // The reader replaces each workload that the store cannot do by one that it can.
         for workload in workloads() {
             let text = format!(
                 "version: 1\nname: hunt\nsystem: {{ nodes: 3, data: memory }}\nworkload: {{ kind: {workload} }}\nduration: 1s\n"
             );
-            match suite::read_file_for(
-                suite::Replaced::store(name),
-                "the suite of the hunt",
-                text.as_bytes(),
-                sets,
-                registry,
-            ) {
-                Ok((file, _)) => {
-                    if !bases.contains(&file.suites[0]) {
-                        bases.push(file.suites[0].clone());
-                    }
-                }
+            match suite::read_for("the suite of the hunt", text.as_bytes(), &target, registry) {
+                Ok(base) if bases.contains(&base) => {}
+                Ok(base) => bases.push(base),
                 Err(problems) => problem = problem.or(Some(problems.message())),
             }
         }

@@ -303,8 +303,7 @@ fn the_scenarios_of_the_catalogue_read_back_from_their_drafts() {
 #[test]
 fn the_run_of_a_portable_scenario_is_refused_for_what_it_is() {
     let text = include_str!("../../../suites/black-box/one-of-three-down.yaml");
-    let (mut file, _) =
-        suite::read_file_for(Default::default(), "", text.as_bytes(), &[], &suite::registry()).unwrap();
-    let refusal = Draft::new(file.suites.remove(0), text).unwrap_err();
+    let suite = suite::read("", text.as_bytes(), &[], &suite::registry()).unwrap();
+    let refusal = Draft::new(suite, text).unwrap_err();
     assert!(refusal.exit == Exit::Usage && refusal.message.contains("a portable scenario"), "{refusal:?}");
 }

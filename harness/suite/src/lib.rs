@@ -1,13 +1,12 @@
 //! From the bytes of a suite file to a [`Suite`], or to everything that is wrong with it at once.
 //!
-//! Order: bytes -> text (`encoding`) -> spanned tree (`tree`) -> sections (`decode`) against a [`Registry`] -> what no run could fulfil
+//! Order: bytes -> text (`encoding`) -> spanned tree (`tree`) -> the tree for one store (`fit`) -> sections (`decode`) against a [`Registry`] -> what no run could fulfil
 //! (`feasible`). Each step reports into one list and goes on as far as it can. Invariant: [`read`] returns a complete
 //! suite or at least one problem with a position, and never panics, whatever the bytes. Deliberately absent: serde on
 //! the way in (it stops at the first problem and forgets positions), and files.
 
 #![forbid(unsafe_code)]
 
-mod adapt;
 mod audit;
 mod bundled;
 mod claim;
@@ -39,14 +38,17 @@ pub use audit::{AUDIT, AuditUse, WORKLOADS_WITH_PLAIN_KEYS};
 pub use bundled::built_in_systems;
 use checker::params::{Params, Setting};
 pub use claim::{Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, ProgressKind, RunSection, When};
-pub use decode::{BESIDE, drop_uncalled, read_lists, read_steps, speed, unknown as unknown_name, verb_name};
+pub use decode::{BESIDE, read_lists, read_steps, speed, verb_name};
 use diagnostics::Diagnostics;
 pub use diagnostics::{Colour, Diagnostic, Located, Problems, Severity, SourceSpan, SourceText};
 pub use entries::{
     BuildFault, BuildWorkload, CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry, Registry,
     RegistryEntry, RuleBook, RuleEntry, SystemEntry, Unit, WorkloadEntry, WorseDirection,
 };
-pub use fit::takes_leader_out;
+pub use fit::{
+    Case, FitError, Fitted, FittedFile, MEASUREMENT, Measured, Needs, Options, RULE_NODES, Source, Target,
+    capability_names, fit, fit_all, takes_leader_out,
+};
 pub use model::{
     BoundComparison, CheckUse, DataPlace, Expect, FaultOrder, FaultPlan, FaultStep, FaultUse, RuleUse,
     SCRIPTED, SEED, Suite, SuiteFile, SystemUse, Threshold, WHEN, WorkloadUse, without_idle_heals,
@@ -84,78 +86,16 @@ pub fn read_file(
     sets: &[String],
     registry: &Registry,
 ) -> Result<SuiteFile, Problems> {
-    read_file_for(Replaced::default(), file, bytes, sets, registry).map(|(read, _)| read)
+    let source = Source::read(file, bytes)?;
+    let FittedFile { question, cells, warnings, .. } =
+        fit_all(&source, &Target { sets: sets.to_vec(), ..Target::default() }, registry)?;
+    let suites = cells.into_iter().map(|fitted| fitted.suite).collect();
+    Ok(SuiteFile { question, suites, warnings, source: source.text.to_string() })
 }
 
-/// The parts of a suite that the command line replaces.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct Replaced<'a> {
-    /// The name of another store in the registry.
-    pub store: Option<&'a str>,
-    /// Another kind of workload for that store.
-    pub workload: Option<&'a str>,
-    pub nodes: Option<u16>,
-    /// The measured failover time of that store. Only [portable scenarios](scenario) use it.
-    pub failover_ns: Option<u64>,
-}
-
-impl<'a> Replaced<'a> {
-    /// Only the store is replaced.
-    pub fn store(name: &'a str) -> Self {
-        Self { store: Some(name), ..Self::default() }
-    }
-}
-
-/// Reads a suite file with some parts replaced. Also returns a sentence for each part that had to be left out.
-pub fn read_file_for(
-    replaced: Replaced<'_>,
-    file: &str,
-    bytes: &[u8],
-    sets: &[String],
-    registry: &Registry,
-) -> Result<(SuiteFile, Vec<String>), Problems> {
-    if scenario::is_scenario(bytes) {
-        return scenario::fit_all(replaced, file, bytes, sets, registry);
-    }
-    read_generated(replaced, file, bytes, sets, registry, None)
-}
-
-/// As [`read_file_for`], but it reads the tree that was `generated` from the file, if there is one. Its places are in that file.
-pub fn read_generated(
-    replaced: Replaced<'_>,
-    file: &str,
-    bytes: &[u8],
-    sets: &[String],
-    registry: &Registry,
-    generated: Option<&tree::YamlNode>,
-) -> Result<(SuiteFile, Vec<String>), Problems> {
-    let mut notes = Vec::new();
-    let mut named_checks = Vec::new();
-    let adapt = |root: &mut tree::YamlNode| {
-        if let Some(generated) = generated {
-            root.clone_from(generated);
-        }
-        let store = replaced.store.and_then(|name| registry.system(name));
-        if store.is_some() {
-            named_checks = adapt::checks_for_any_store(root);
-            adapt::drop_rules(root);
-        }
-        if let Some(nodes) = replaced.nodes.or_else(|| adapt::size_for(root, store?)) {
-            adapt::resize(root, nodes, registry, &mut notes);
-        }
-        if let Some(store) = store {
-            notes.extend(adapt::adapt(root, store, replaced.workload, registry));
-        }
-    };
-    let read = read_tree(file, bytes, sets, registry, adapt)?;
-    let is_made =
-        |name: &String| read.suites.iter().flat_map(|suite| &suite.checks).any(|used| used.check == *name);
-    for name in named_checks.iter().filter(|name| !is_made(name)) {
-        notes.push(format!(
-            "`{name}` is not checked: with --store, a run makes the default checks of its workload"
-        ));
-    }
-    Ok((read, notes))
+/// Reads a suite without a matrix, or the first cell of one that the store can run, and fits it to a target.
+pub fn read_for(file: &str, bytes: &[u8], target: &Target, registry: &Registry) -> Result<Suite, Problems> {
+    fit_all(&Source::read(file, bytes)?, target, registry).map(|mut file| file.cells.swap_remove(0).suite)
 }
 
 /// The store file that a suite names, as it stands there: `system: { use: ./my-kv.yaml }`.
@@ -212,52 +152,12 @@ pub fn with_store(registry: Registry, file: &str, description: stores::described
     registries::with_store(registry, file, description)
 }
 
-fn read_tree(
-    file: &str,
-    bytes: &[u8],
-    sets: &[String],
-    registry: &Registry,
-    change: impl FnOnce(&mut tree::YamlNode),
-) -> Result<SuiteFile, Problems> {
-    let mut out = Diagnostics::default();
-    let source = encoding::text(bytes, &mut out);
-    let root = if out.is_empty() { tree::parse(&source, &mut out) } else { None };
-    let read = root.and_then(|mut root| {
-        characters::clean(&mut root, &source, &mut out);
-        change(&mut root);
-        decode::file(&root, sets, registry, &mut out)
-    });
-    match read {
-        Some((question, mut suites)) if out.is_empty() => {
-            for suite in &mut suites {
-                number_lines(suite, &source);
-                if let Some(beside) =
-                    suite.start_files().map(|folder| Path::new(file).with_file_name("").join(folder))
-                {
-                    suite.relocate_start_files(beside);
-                }
-            }
-            let warnings = out.into_warnings(file, &source, sets);
-            Ok(SuiteFile { question, suites, warnings, source })
-        }
-        _ => Err(problems(out, file, source, sets)),
-    }
-}
-
 /// The problems of a file that could not be read. There is always at least one.
 fn problems(mut out: Diagnostics, file: &str, source: String, sets: &[String]) -> Problems {
     if out.is_empty() {
         out.push(Diagnostic::new(SourceSpan::file(0..0), "the suite cannot be read"));
     }
     out.into_problems(file, source, sets)
-}
-
-/// While steps are read, their positions are byte offsets. A run reports line numbers.
-fn number_lines(suite: &mut Suite, source: &str) {
-    let starts: Vec<usize> = source.match_indices('\n').map(|(at, _)| at).collect();
-    if let Some(script) = &mut suite.script {
-        script.walk_mut(&mut |step| step.line = starts.partition_point(|start| *start < step.line) + 1);
-    }
 }
 
 /// The defaults of those settings that have one.

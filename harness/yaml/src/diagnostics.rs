@@ -118,7 +118,7 @@ impl Diagnostic {
 }
 
 /// The problems found so far.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Diagnostics {
     found: Vec<Diagnostic>,
     warnings: Vec<Diagnostic>,
@@ -147,6 +147,11 @@ impl Diagnostics {
 
     pub fn len(&self) -> usize {
         self.found.len()
+    }
+
+    /// The problems, in the order in which they were found.
+    pub fn all(&self) -> &[Diagnostic] {
+        &self.found
     }
 
     pub(crate) fn first(&self) -> Option<&Diagnostic> {

@@ -36,7 +36,7 @@ use report::html;
 use report::kept::KeptTally;
 use report::terminal::{self, note};
 use runs::part::Part;
-use suite::{Language, NotTested, Replaced, Suite};
+use suite::{Language, NotTested, Suite, Target};
 use util::exit::{Exit, Failure};
 use util::stdout;
 
@@ -412,8 +412,9 @@ fn subject(args: &Args) -> Result<(Subject, Wanted), Failure> {
         return Ok((subject, wanted));
     }
     let source = sources::of(&[args.subject().to_owned()])?;
-    let replaced = Replaced { nodes: args.nodes, ..Replaced::default() };
-    let cells = sources::load(&source, &args.set, args.store.as_deref(), replaced)?;
+    let store = args.store.as_ref().map(|store| store.display().to_string());
+    let target = Target { store, nodes: args.nodes, sets: args.set.clone(), ..Target::default() };
+    let cells = sources::load(&source, &target, &sources::registry_for(&target)?)?;
     let Some(one) = cells.iter().find(|loaded| loaded.suite.cell == args.cell) else {
         let names: Vec<&str> = cells.iter().filter_map(|loaded| loaded.suite.cell.as_deref()).collect();
         let advice = if names.is_empty() {

@@ -26,8 +26,8 @@ use runs::part::merge::{self, PartResult, Problem};
 
 use super::replaced::{self, Environment, Request};
 use crate::cli::run::gaps;
-use crate::cli::run::gate::{TALLY_FILE, read_tally};
 use crate::cli::run::part_file::RunPart;
+use crate::cli::run::regressions::{TALLY_FILE, read_tally};
 
 #[derive(Default)]
 pub(in crate::cli) struct Results {

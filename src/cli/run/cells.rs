@@ -6,7 +6,7 @@ use judge::Judged;
 use util::exit::Failure;
 
 use super::Job;
-use super::sources::LoadedSuite;
+use gate::LoadedSuite;
 
 /// The chosen cells, with the controls that they are compared with; all if none is named. `further` has the cells that
 /// are not among the suites.

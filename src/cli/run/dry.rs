@@ -13,9 +13,9 @@ use util::exit::{Exit, Failure};
 use util::stdout;
 
 use super::share::Share;
-use super::sources::LoadedSuite;
 use super::{Args, Job};
 use crate::cli::OutputFormat;
+use gate::LoadedSuite;
 
 /// One run that would be made. What it has in common with a judged run has the same name there.
 #[derive(Serialize)]
@@ -81,7 +81,7 @@ pub(super) fn main(
         }
     }
     if let Some(tally) = &mut kept {
-        super::gate::count(args, loaded, |_| true, tally);
+        super::regressions::count(args, loaded, |_| true, tally);
     }
     let kept_suites = kept.unwrap_or_default();
     let account = kept_suites.text("would run");

@@ -7,14 +7,12 @@ use cluster::stalls::{FAULTS_IN_FUNCTIONS, NO_BREAKPOINTS};
 use judge::{Item, Judged, RuleVerdict};
 use report::gate::GateReport;
 use stores::application::{BACKUPS, RETRIES};
-use stores::facts::Keeps;
 use stores::order::OrderKind;
 use stores::system::StoreFacts;
 use suite::clause;
 
-use super::defaults::GATE;
-use super::sources::{GatePart, LoadedSuite};
-use super::{Args, optional, stored};
+use super::{Args, stored};
+use gate::{GatePart, LoadedSuite};
 
 /// The file in the `--out` folder that has the report of the last command. A part has its own file.
 pub(in crate::cli) const FILE: &str = "gate.json";
@@ -26,6 +24,7 @@ pub(super) fn report(
     args: &Args,
     loaded: &[LoadedSuite],
     untested: Vec<RuleVerdict>,
+    left_out: Vec<(&str, suite::NotTested)>,
     judged: &[Judged],
 ) -> GateReport {
     let mut report = GateReport::default();
@@ -39,13 +38,10 @@ pub(super) fn report(
         own.iter().filter(|loaded| has_run(loaded)).map(|loaded| loaded.suite.system.nodes).collect();
     add_unchecked(&mut report, judged);
     let store = first.suite.system.facts();
-    add_suites(&mut report, &own, &store);
+    left_out.into_iter().for_each(|(name, reason)| report.add_gap(format!("suite {name}"), reason.why()));
     add_functions(&mut report, args, &own, &store);
     add_other_faults(&mut report, &store);
     add_application(&mut report, &own, &store);
-    if own.iter().all(|loaded| loaded.word != optional::UPGRADE) {
-        report.add_gap("an upgrade", suite::NotTested::NoOldVersion.why());
-    }
     for role in store.roles.iter().filter(|role| !role.holds_data()) {
         report.add_gap(
             format!("the loss of the role `{}`", role.name),
@@ -70,25 +66,6 @@ fn add_unchecked(report: &mut GateReport, judged: &[Judged]) {
                 report.add_gap("a part of the store file", clause(note));
             }
         }
-    }
-}
-
-fn add_suites(report: &mut GateReport, own: &[&LoadedSuite], store: &StoreFacts) {
-    for name in GATE.into_iter().chain([optional::POWER_FAILURES]) {
-        let suite = own.iter().find(|loaded| loaded.word == name).map(|loaded| &loaded.suite);
-        if suite.is_some_and(|suite| suite.faults.is_some()) {
-            continue;
-        }
-        let why = match name {
-            "partition" if own.iter().all(|loaded| loaded.suite.system.nodes == 1) => {
-                "it needs several nodes, as with `--nodes 3`".to_owned()
-            }
-            _ if store.keeps == Keeps::Nothing => {
-                "it restarts nodes, and the store file says `keeps: nothing`".to_owned()
-            }
-            _ => format!("it does not fit this store, and `raftcheck run {name} --dry-run` says why"),
-        };
-        report.add_gap(format!("suite {name}"), why);
     }
 }
 

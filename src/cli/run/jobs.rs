@@ -3,19 +3,18 @@
 use judge::{Judged, Omission};
 use parking_lot::Mutex;
 use report::Reporter;
-use rundir::plan::{Demands, Packets};
+use rundir::plan::Demands;
 use runs::workers::{Admission, Capacity};
-use runs::{After, Guests, RunRequest, run_files};
-use util::exit::{Exit, Failure};
-use util::shell;
+use runs::{After, Guests, RunRequest};
+use util::exit::Failure;
 
-use super::gate::is_kept;
 use super::part_file::PartFile;
+use super::regressions::is_kept;
 use super::share::Share;
-use super::sources::{GatePart, LoadedSuite};
-use super::{Args, Net, cells, failover, load};
+use super::{Args, cells};
 use crate::cli::up::host::Host;
 use crate::interrupt::{self, runner};
+use gate::{GatePart, LoadedSuite, Ready};
 
 /// The cluster of a rule mostly waits for its timers. That of another suite serves hundreds of calls a second.
 const RULES_PER_CORE_MAX: usize = 3;
@@ -40,8 +39,8 @@ enum Batch {
 }
 
 /// The runs of these suites, each with its system's version.
-pub(super) fn of<'a>(suites: &'a [(LoadedSuite, String)], first_seed: u64, share: &Share) -> Vec<Job<'a>> {
-    let of_suite = |(loaded, version): &'a (LoadedSuite, String)| {
+pub(super) fn of<'a>(suites: &'a [Ready], first_seed: u64, share: &Share) -> Vec<Job<'a>> {
+    let of_suite = |(loaded, version): &'a Ready| {
         share.runs_of(loaded).map(move |run| Job { loaded, version, seed: first_seed.wrapping_add(run) })
     };
     suites.iter().flat_map(of_suite).collect()
@@ -89,25 +88,29 @@ pub(super) fn carry_out(
     (judged.into_iter().map(|(_, judged)| judged).collect(), failures)
 }
 
-/// Makes one run. A scenario that is missed gets all of its attempts, and only the last one stays.
-pub(super) fn execute(args: &Args, run: RunRequest<'_>, reporter: &dyn Reporter) -> Result<Judged, Failure> {
-    if let Some(guests) = run.guests {
-        return Host { out: &args.out, reporter, format: args.output.format }.with_command(run, guests);
-    }
-    let mut attempts = run.suite.script.as_ref().and_then(|script| script.attempts).unwrap_or(1);
-    loop {
-        let judged = runner().execute(&run, &args.out, reporter)?;
-        attempts -= 1;
-        let is_missed = judged.exit == Exit::Inconclusive && judged.missed.is_some();
-        if !is_missed
-            || attempts == 0
-            || interrupt::interrupted()
-            || judged.checks.iter().any(judge::Check::is_violated)
-        {
-            return Ok(judged);
+fn execute(args: &Args, run: RunRequest<'_>, reporter: &dyn Reporter) -> Result<Judged, Failure> {
+    match run.guests {
+        Some(guests) => {
+            Host { out: &args.out, reporter, format: args.output.format }.with_command(run, guests)
         }
-        run_files::discard(&judged);
+        None => args.setup().execute(&run, reporter),
     }
+}
+
+/// Fails if `--for` is so short that no run has a fault: better now than after all of them.
+pub(super) fn must_leave_a_fault(args: &Args, jobs: &[Job<'_>]) -> Result<(), Failure> {
+    let Some(duration_ns) = args.duration_ns else { return Ok(()) };
+    let is_idle = |job: &Job<'_>| {
+        job.run(args)
+            .plan()
+            .is_ok_and(|plan| plan.suite.faults.is_some() && plan.faults.is_empty() && !plan.has_steps())
+    };
+    let mut timed = jobs.iter().filter(|job| job.loaded.suite.script.is_none()).peekable();
+    if timed.peek().is_some() && timed.all(is_idle) {
+        let duration = units::duration_text(duration_ns);
+        return Err(Failure::usage(format!("no fault fits into {duration}: give --for more time")));
+    }
+    Ok(())
 }
 
 impl Batch {
@@ -134,63 +137,24 @@ impl Job<'_> {
     }
 
     pub(super) fn run<'a>(&'a self, args: &'a Args) -> RunRequest<'a> {
-        let LoadedSuite { file, word, suite, text, is_found, part } = self.loaded;
-        let mut command = format!("raftcheck run {word}");
-        let needs_leader_change = failover::applies(args, self.loaded);
+        let LoadedSuite { suite, part, is_found, .. } = self.loaded;
         let demands = if is_kept(args, self.loaded) {
-            Demands::gate_of_kept_suite(needs_leader_change)
+            Demands::gate_of_kept_suite(suite.must_change_leader())
         } else if *part == GatePart::Rule {
             Demands::verdict()
         } else {
             Demands {
-                is_optional: matches!(part, GatePart::Optional(_)),
+                is_optional: *part == GatePart::Optional,
                 answered_retry: suite.needs_answered_retry && suite.system.facts().has_store_file,
-                ..Demands::gate(needs_leader_change)
+                ..Demands::gate(suite.must_change_leader())
             }
         };
-        if *is_found {
-            return RunRequest {
-                demands,
-                file: Some(file),
-                keeps_data: args.keep_data,
-                version: self.version,
-                ..RunRequest::new(suite, text, command, self.seed)
-            };
-        }
-        match part {
-            GatePart::Named => {
-                command.push_str(&load::options(args.nodes, args.duration_ns, args.workload.as_deref()))
-            }
-            GatePart::Optional(options) => command.push_str(options),
-            GatePart::Rule => {}
-        }
-        command.extend(
-            args.clients.filter(|_| *part != GatePart::Rule).map(|clients| format!(" --clients {clients}")),
-        );
-        command.extend(args.speed.map(|speed| format!(" --speed {speed}x")));
-        if let Some(cell) = suite.cell.as_ref().filter(|_| !demands.is_optional) {
-            command.push_str(&format!(" --cell {}", shell::quote(cell)));
-        }
-        if let Some(store) = &args.store {
-            command.push_str(&format!(" --store {}", shell::path(store)));
-        }
-        command.push_str(match args.net {
-            None => "",
-            Some(Net::Switch) => " --net switch",
-            Some(Net::Kernel) => " --net kernel",
-        });
-        command.push_str(if args.pcap { " --pcap" } else { "" });
+        let has_command = !is_found && !args.command.is_empty();
         RunRequest {
-            file: Some(file),
-            overrides: &args.set,
             demands,
-            version: self.version,
-            packets: if args.pcap { Packets::Captured } else { Packets::Forgotten },
-            guests: (!args.command.is_empty())
-                .then(|| Guests { command: &args.command, ..Guests::default() }),
-            keeps_data: args.keep_data,
-            after: if args.keep_running { After::Keep } else { After::Stop },
-            ..RunRequest::new(suite, text, command, self.seed)
+            guests: has_command.then(|| Guests { command: &args.command, ..Guests::default() }),
+            after: if args.keep_running && !is_found { After::Keep } else { After::Stop },
+            ..args.setup().request(self.loaded, self.version, self.seed)
         }
     }
 }

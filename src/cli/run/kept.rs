@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use hunt::found::KeptSuite;
-use hunt::lifecycle::gate::{self, FurtherRuns, Retested};
+use hunt::lifecycle::gate::{self as retesting, FurtherRuns, Retested};
 use hunt::lifecycle::{Review, Source, review};
 use hunt::text::known_findings;
 use judge::Judged;
@@ -13,8 +13,8 @@ use runs::run_pool::RunPool;
 use suite::Language;
 
 use super::Args;
-use super::sources::LoadedSuite;
 use crate::interrupt::{self, runner};
+use gate::LoadedSuite;
 
 /// Records the runs of each kept suite. One that `run` has added by itself runs again until the state of its finding is clear, and a
 /// run that fails is added to `judged`. Each run of the suite gets the state as a remark, for JSON and JUnit.
@@ -27,7 +27,7 @@ pub(super) fn retest(
     let mut reviews = Vec::new();
     for (loaded, version) in suites.iter().filter(|(loaded, _)| loaded.is_found || runs_as_written(args)) {
         let kept = KeptSuite::new(loaded.file.clone(), loaded.suite.clone(), loaded.text.to_string());
-        let is_kept = super::gate::is_kept(args, loaded);
+        let is_kept = super::regressions::is_kept(args, loaded);
         if !is_kept && kept.header.source.is_none() {
             continue;
         }
@@ -45,7 +45,7 @@ pub(super) fn retest(
             RunPool { runner: runner().clone(), out: args.out.clone(), jobs: 1, version: version.clone() };
         let busy = terminal::busy(&format!("{}  checking whether it is fixed", loaded.suite.title()));
         let retested =
-            gate::retest(&kept, &Vec::from_iter(own.iter().map(|at| &judged[*at])), further, &pool);
+            retesting::retest(&kept, &Vec::from_iter(own.iter().map(|at| &judged[*at])), further, &pool);
         drop(busy);
         let Retested { reviews: its, failure } = match retested {
             Ok(retested) => retested,

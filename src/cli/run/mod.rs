@@ -1,19 +1,16 @@
 //! `raftcheck run`: suites in, verdicts and an exit code out.
 
+mod agenda;
 mod cells;
 mod defaults;
 mod dry;
-mod failover;
 pub(super) mod gaps;
-pub(super) mod gate;
 mod jobs;
 mod kept;
-mod load;
 mod merge;
-mod optional;
 pub(super) mod part_file;
+pub(super) mod regressions;
 mod resolved;
-mod rules;
 mod share;
 pub(super) mod sources;
 mod stored;
@@ -23,24 +20,21 @@ use std::path::PathBuf;
 
 use clap::builder::PossibleValuesParser;
 use cluster::network::NetworkKind;
-use failover::Measurements;
-use gate::is_kept;
-use hunt::found;
+use gate::{Agenda, GatePart, LoadedSuite, Measurements, Ready, Setup};
 use jobs::Job;
-use judge::{Judged, Omission};
+use judge::{Item, Judged, Omission};
 use part_file::PartFile;
+use regressions::is_kept;
 use report::Reporter;
 use report::gate::GateReport;
 use report::kept::KeptTally;
 use report::{OutputFormat, terminal};
+use rundir::plan::Packets;
 use runs::part::Part;
 use runs::random_seed;
 use share::Share;
-use sources::{LoadedSuite, Source};
-use suite::Replaced;
 use util::exit::{Exit, Failure};
 
-use self::rules::Rules;
 use super::up::program;
 use super::{Output, failure};
 use crate::interrupt;
@@ -59,7 +53,7 @@ pub(super) struct Args {
     #[arg(long, alias = "repeat", value_name = "N", default_value = "1", value_parser = clap::value_parser!(u64).range(1..=1_000_000))]
     runs: u64,
     /// How long the faults of each run go on, such as 10s
-    #[arg(long = "for", aliases = ["duration", "time-limit"], value_name = "DURATION", value_parser = load::duration)]
+    #[arg(long = "for", aliases = ["duration", "time-limit"], value_name = "DURATION", value_parser = duration)]
     duration_ns: Option<u64>,
     /// How many clients call at once
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=workloads::CLIENTS_MAX as u64))]
@@ -126,6 +120,20 @@ pub(super) struct Args {
     is_gate: bool,
 }
 
+impl Args {
+    fn setup(&self) -> Setup<'_> {
+        let packets = if self.pcap { Packets::Captured } else { Packets::Forgotten };
+        Setup { runner: runner(), out: &self.out, packets, keeps_data: self.keep_data }
+    }
+}
+
+fn duration(text: &str) -> Result<u64, String> {
+    match units::duration(text).map_err(|error| error.to_string())? {
+        0 => Err("nothing would happen".to_owned()),
+        ns => Ok(ns),
+    }
+}
+
 fn workload_names() -> PossibleValuesParser {
     PossibleValuesParser::new(workloads::registry().iter().map(|kind| kind.name))
 }
@@ -155,18 +163,16 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     let args = &defaults::apply(with_suites_after_dashes(args.clone()))?;
     let part_file =
         args.part.filter(|_| !args.dry_run).map(|part| PartFile::begin(args, part)).transpose()?;
-    let files =
-        Vec::from_iter(args.paths.iter().filter(|path| !super::builtin_suites::means_rules(path)).cloned());
-    let mut sources = sources::of(&files)?;
-    let mut rules = Rules::of(args, &mut sources)?;
-    let rule_names = rules.as_ref().map(Rules::names).unwrap_or_default();
-    let mut loaded = wanted(args, &sources, rules.as_mut())?;
-    let (found, left_out) = gate::kept_suites(args, &loaded)?;
+    let Agenda { suites: mut loaded, rules, mut untested, left_out: unfit_parts, .. } = agenda::of(args)?;
+    let (found, left_out) = regressions::kept_suites(args, &loaded)?;
     loaded.splice(..0, found);
     program::must_exist(&args.command)?;
     let first = args.seed.unwrap_or_else(random_seed);
     if args.dry_run {
-        rules.iter().for_each(Rules::note_untested);
+        print_remarks(&loaded);
+        for rule in &untested {
+            terminal::note(report::gate::rule_line(rule, rule.outcome.word()).trim_end());
+        }
         return dry::main(args, &loaded, left_out, first);
     }
     super::can_write_runs(&args.out, loaded.iter().map(|loaded| loaded.suite.title()))?;
@@ -182,25 +188,36 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     ready.retain(|(loaded, _)| share.runs_of(loaded).next().is_some());
     let reporter = args.output.reporter(jobs::of(&ready, first, &share).len());
-    let mut measurements = Measurements::new(args, &loaded, first, reporter.as_ref());
-    measurements.fit(&mut ready);
-    let untested =
-        rules.map(|rules| rules.fit(&mut ready, &mut measurements)).transpose()?.unwrap_or_default();
+    let side_by_side = args.jobs.unwrap_or(1) as usize;
+    let mut measurements = Measurements::new(args.setup(), &loaded, first, side_by_side, reporter.as_ref());
+    let mut ready = measurements.fit(ready).map_err(sources::printed)?;
+    for (loaded, _) in ready.iter_mut().filter(|(loaded, _)| is_kept(args, loaded)) {
+        loaded.suite.fit_checks_to_promise();
+    }
+    print_remarks(ready.iter().map(|(loaded, _)| loaded));
+    untested.extend(measurements.untested);
+    for (suite, reason) in measurements.not_run {
+        terminal::note(&format!(
+            "error: {suite} asks for a capability that could not be measured: {}",
+            reason.why()
+        ));
+        not_run.push(Omission { item: Item::Suite(suite), reason });
+    }
     untested.iter().filter(|_| !interrupt::interrupted()).for_each(|rule| reporter.left_out(rule));
     let jobs = jobs::of(&ready, first, &share);
     if jobs.is_empty() && not_run.is_empty() && untested.is_empty() {
         terminal::note("note: there are more parts than runs, so this part has nothing to do");
     }
     if measurements.failed.is_empty() {
-        load::must_leave_a_fault(args, &jobs)?;
+        jobs::must_leave_a_fault(args, &jobs)?;
     }
     let (mut judged, failures) = jobs::carry_out(args, &jobs, reporter.as_ref(), part_file.as_ref());
     judged.extend(measurements.failed);
     let reviews = kept::retest(args, &ready, &mut judged, reporter.as_ref());
     kept::print(&reviews, args.output.format);
     let kept = left_out.map(|left_out| tally(args, &loaded, &judged, left_out)).unwrap_or_default();
-    let mut gate = gaps::report(args, &loaded, untested, &judged);
-    gate.rules.sort_by_key(|rule| rule_names.iter().position(|name| *name == rule.name));
+    let mut gate = gaps::report(args, &loaded, untested, unfit_parts, &judged);
+    gate.rules.sort_by_key(|rule| rules.iter().position(|name| *name == rule.name));
     if args.part.is_none() {
         gaps::save(&args.out, &gate);
     }
@@ -275,9 +292,9 @@ fn tally(args: &Args, loaded: &[LoadedSuite], judged: &[Judged], mut tally: Kept
     };
     let has_run =
         |suite: &LoadedSuite| judged.iter().filter(has_ended).any(|run| kept::is_run_of(suite, run));
-    gate::count(args, loaded, has_run, &mut tally);
+    regressions::count(args, loaded, has_run, &mut tally);
     if args.part.is_none() {
-        gate::save(&args.out, &tally);
+        regressions::save(&args.out, &tally);
     }
     if args.output.format != OutputFormat::Human && !tally.is_empty() {
         terminal::note(tally.text("ran").trim_end());
@@ -294,48 +311,16 @@ fn with_suites_after_dashes(mut args: Args) -> Args {
     args
 }
 
-/// The suites and cells that are asked for, if the other arguments fit them.
-fn wanted(args: &Args, sources: &[Source], rules: Option<&mut Rules>) -> Result<Vec<LoadedSuite>, Failure> {
-    let replaced = Replaced { workload: args.workload.as_deref(), nodes: args.nodes, ..Replaced::default() };
-    let mut loaded = sources::load(sources, &args.set, args.store.as_deref(), replaced)?;
-    loaded.extend(optional::suites(args, &loaded)?);
-    let names = rules.as_deref().map(Rules::names).unwrap_or_default();
-    let mut loaded = cells::choose(loaded, &args.cell, &names)?;
-    loaded.iter_mut().try_for_each(|loaded| load::replace(args, loaded))?;
-    if let Some(rules) = rules {
-        loaded.splice(..0, rules.suites(&args.cell)?);
+/// Says what was changed in the named suites. Those that the gate adds would only repeat it.
+fn print_remarks<'a>(suites: impl IntoIterator<Item = &'a LoadedSuite>) {
+    for loaded in suites.into_iter().filter(|loaded| loaded.part == GatePart::Named) {
+        loaded.remarks.iter().for_each(|remark| terminal::note(&format!("note: {remark}")));
     }
-    if let Some(net) = args.net {
-        loaded.iter_mut().for_each(|loaded| loaded.suite.system.network = net.into());
-    }
-    if let Some(speed) = args.speed {
-        loaded.iter_mut().for_each(|loaded| loaded.suite.system.speed = speed);
-    }
-    let captureless = |loaded: &&LoadedSuite| loaded.suite.system.network == NetworkKind::Kernel;
-    if args.pcap
-        && let Some(one) = loaded.iter().find(captureless)
-    {
-        return Err(Failure::usage(format!(
-            "{}: the kernel's network captures no packets: run it with --net switch, or without --pcap",
-            one.file
-        )));
-    }
-    if args.keep_running && (loaded.len() > 1 || args.runs > 1) {
-        return Err(Failure::usage(
-            "--keep-running leaves one cluster running: give it one suite or cell, and one run",
-        ));
-    }
-    failover::fit_to_stated(args, &mut loaded);
-    for entry in loaded.iter_mut().filter(|entry| is_kept(args, entry)) {
-        found::complete_name(&mut entry.suite, entry.file.as_ref());
-        super::kept_suites::fit_to_promise(entry);
-    }
-    Ok(loaded)
 }
 
 /// Leaves out the suites whose system is not on this host, and says how to get it, and those whose faults the chosen network cannot
 /// make.
-fn probe(loaded: &[LoadedSuite]) -> (Vec<(LoadedSuite, String)>, Vec<Omission>) {
+fn probe(loaded: &[LoadedSuite]) -> (Vec<Ready>, Vec<Omission>) {
     let mut ready = Vec::new();
     let mut not_run = Vec::new();
     for entry in loaded {

@@ -19,9 +19,9 @@ use serde::{Deserialize, Serialize};
 use util::exit::{Exit, Failure};
 use util::{files, shell};
 
-use super::sources::LoadedSuite;
 use super::{Args, Outcome};
 use crate::interrupt::runner;
+use gate::LoadedSuite;
 
 const FORMAT: u32 = 1;
 const COMMAND: &str = "run";

@@ -5,7 +5,7 @@ use std::path::Path;
 use report::terminal;
 use rundir::layout::PLAN;
 use shrink::replay::Recorded;
-use suite::{Replaced, Suite};
+use suite::{Suite, Target};
 use util::exit::Failure;
 
 /// The run directory, if this file is its `resolved.yaml`.
@@ -15,9 +15,9 @@ pub(super) fn run_of(file: &Path) -> Option<&Path> {
 }
 
 /// The suite, and the text that it was read from. Its store is found as `replay` finds it.
-pub(super) fn read(run: &Path, sets: &[String], replaced: Replaced<'_>) -> Result<(Suite, String), Failure> {
+pub(super) fn read(run: &Path, target: &Target) -> Result<(Suite, String), Failure> {
     let file = run.join(runs::RESOLVED);
-    if replaced.store.is_some() || replaced.workload.is_some() || replaced.nodes.is_some() {
+    if target.store.is_some() || target.workload.is_some() || target.nodes.is_some() {
         return Err(Failure::usage(format!(
             "{} is fitted to its store, so it takes no --store, --workload or --nodes. Run suite.yaml beside it instead",
             file.display()
@@ -30,8 +30,9 @@ pub(super) fn read(run: &Path, sets: &[String], replaced: Replaced<'_>) -> Resul
             file.display()
         )));
     }
-    for note in recorded.find_store(None, sets)? {
+    for note in recorded.find_store(None, &target.sets)? {
         terminal::note(&format!("note: {note}"));
     }
+    target.options.apply(&mut recorded.plan.suite);
     Ok((recorded.plan.suite, recorded.text))
 }

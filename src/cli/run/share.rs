@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use runs::part::Part;
 
 use super::Args;
-use super::sources::LoadedSuite;
+use gate::LoadedSuite;
 
 pub(super) struct Share {
     part: Part,

@@ -8,9 +8,10 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use gate::{GatePart, LoadedSuite, Origin};
 use report::terminal;
 use shrink::suite_folder::FolderListing;
-use suite::{Registry, Replaced, Suite};
+use suite::{Problems, Registry, Target};
 use util::exit::{Exit, Failure};
 use util::shell;
 
@@ -28,30 +29,6 @@ pub(in crate::cli) enum Source {
         store: PathBuf,
     },
     BuiltinSuite(BuiltinSuite),
-}
-
-/// A suite that was read, or a cell of one, with the text that it was read from.
-#[derive(Clone)]
-pub(in crate::cli) struct LoadedSuite {
-    /// The name of its file in messages.
-    pub(in crate::cli) file: String,
-    /// The word that names the suite on a command line. No other file has the same word.
-    pub(in crate::cli) word: String,
-    pub(in crate::cli) text: Arc<str>,
-    pub(in crate::cli) suite: Suite,
-    /// Whether `hunt` has kept it. The options of the command line do not change such a suite.
-    pub(in crate::cli) is_found: bool,
-    pub(in crate::cli) part: GatePart,
-}
-
-/// Why a command runs a suite.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(in crate::cli) enum GatePart {
-    Named,
-    /// It is a cell of `rules`.
-    Rule,
-    /// The gate has added it, as if with these options. If it tests too little, that is a gap and no failure.
-    Optional(String),
 }
 
 /// The suites that the arguments name, each once, those of a directory sorted by name.
@@ -130,7 +107,7 @@ impl Source {
     /// Whether it is a file of rules. A pipe is taken for a suite, because it can be read only once.
     pub(super) fn has_rules(&self) -> bool {
         matches!(self, Source::File(path) if path.is_file())
-            && self.read().is_ok_and(|bytes| rules::RuleFile::is_one(&bytes))
+            && self.read().is_ok_and(|bytes| gate::rules::is_file(&bytes))
     }
 
     pub(super) fn read(&self) -> Result<Vec<u8>, Failure> {
@@ -149,7 +126,8 @@ impl Source {
 /// The message for a path that does not exist. It suggests the suite that the user may have meant.
 fn not_found(path: &Path) -> String {
     const NEITHER: &str = "there is no such file, and raftcheck carries no suite of that name";
-    let carried: Vec<&str> = builtin_suites::all().map(BuiltinSuite::name).chain([rules::NAME]).collect();
+    let carried: Vec<&str> =
+        builtin_suites::all().map(BuiltinSuite::name).chain([gate::rules::NAME]).collect();
     let name = path.file_stem().map(|name| name.to_string_lossy()).unwrap_or_default();
     if let Some(suite) = carried.iter().find(|suite| **suite == name) {
         return format!(
@@ -166,20 +144,20 @@ fn not_found(path: &Path) -> String {
 }
 
 /// The registry with the store file that the suite names, whose path begins at the suite.
-fn with_own_store(registry: Registry, source: &Source, bytes: &[u8]) -> Result<Registry, Failure> {
+fn with_own_store(registry: &Arc<Registry>, source: &Source, bytes: &[u8]) -> Result<Arc<Registry>, Failure> {
+    let with_file =
+        |path: &Path, word: &str| stores::with_file(Registry::clone(registry), path, word).map(Arc::new);
     let (path, written) = match (source, suite::store_file_of(bytes)) {
         (Source::File(path), Some(written)) => (path, written),
-        (Source::WithStore { store, .. }, Some(written)) => {
-            return stores::with_file(registry, store, &written);
-        }
-        _ => return Ok(registry),
+        (Source::WithStore { store, .. }, Some(written)) => return with_file(store, &written),
+        _ => return Ok(Arc::clone(registry)),
     };
     let folder = path.parent().unwrap_or(Path::new(""));
     let named = folder.join(&written);
     // A suite in a run directory that was moved finds the copy that the run carries.
     let copy = named.file_name().map(|name| folder.join("store").join(name));
     let copy = copy.filter(|copy| !named.exists() && copy.is_file() && folder.join("plan.json").is_file());
-    stores::with_file(registry, &copy.unwrap_or(named), &written)
+    with_file(&copy.unwrap_or(named), &written)
 }
 
 /// The command that was typed, with this store file as its `--store`. `sources` is the number of files that it names.
@@ -195,23 +173,31 @@ fn with_store_option(store: &str, sources: usize) -> String {
     format!("raftcheck {}", words.join(" "))
 }
 
-/// Reads every suite, for this store if one is named; prints all problems of all of them.
+/// The registry with the store of the target.
+pub(in crate::cli) fn registry_for(target: &Target) -> Result<Arc<Registry>, Failure> {
+    let registry = suite::registry();
+    match &target.store {
+        Some(word) => stores::with_file(registry, Path::new(word), word).map(Arc::new),
+        None => Ok(registry.into()),
+    }
+}
+
+/// Prints the mistakes of a file, which end the command.
+pub(super) fn printed(problems: Problems) -> Failure {
+    failure::print_problems(&problems);
+    failure::printed(Exit::Usage)
+}
+
+/// Reads every suite for the target, and prints all problems of all of them.
 pub(in crate::cli) fn load(
     sources: &[Source],
-    sets: &[String],
-    store: Option<&Path>,
-    replaced: Replaced<'_>,
+    target: &Target,
+    registry: &Arc<Registry>,
 ) -> Result<Vec<LoadedSuite>, Failure> {
-    let store_name = store.map(|path| path.display().to_string());
-    let mut registry = suite::registry();
-    if let (Some(path), Some(name)) = (store, &store_name) {
-        registry = stores::with_file(registry, path, name)?;
-    }
-    let replaced = Replaced { store: store_name.as_deref(), ..replaced };
     let mut loaded = Vec::new();
     let mut exit = Exit::AsExpected;
     for source in sources {
-        match load_one(source, sources.len(), sets, replaced, &registry) {
+        match load_one(source, sources.len(), target, registry) {
             Ok(suites) => loaded.extend(suites),
             Err(failure) => exit = failure::print(failure),
         }
@@ -223,9 +209,8 @@ pub(in crate::cli) fn load(
 fn load_one(
     source: &Source,
     sources: usize,
-    sets: &[String],
-    replaced: Replaced<'_>,
-    registry: &Registry,
+    target: &Target,
+    registry: &Arc<Registry>,
 ) -> Result<Vec<LoadedSuite>, Failure> {
     let bytes = source.read()?;
     let file = source.name();
@@ -233,15 +218,8 @@ fn load_one(
     if let Source::File(path) = source
         && let Some(run) = super::resolved::run_of(path)
     {
-        let (suite, text) = super::resolved::read(run, sets, replaced)?;
-        return Ok(vec![LoadedSuite {
-            file,
-            word,
-            text: text.into(),
-            is_found: false,
-            part: GatePart::Named,
-            suite,
-        }]);
+        let (suite, text) = super::resolved::read(run, target)?;
+        return Ok(vec![LoadedSuite::recorded(file, word, text.into(), suite, target.clone())]);
     }
     if suite::describes_store(&bytes) {
         return Err(Failure::usage(format!(
@@ -250,25 +228,13 @@ fn load_one(
             with_store_option(&word, sources)
         )));
     }
-    let registry = match replaced.store {
-        Some(_) => registry.clone(),
-        None => with_own_store(registry.clone(), source, &bytes)?,
-    };
-    let (read, notes) =
-        suite::read_file_for(replaced, &file, &bytes, sets, &registry).map_err(|problems| {
-            failure::print_problems(&problems);
-            failure::printed(Exit::Usage)
-        })?;
-    notes.iter().for_each(|note| terminal::note(&format!("note: {file}: {note}")));
-    read.warnings.iter().for_each(failure::print_problems);
-    let text: Arc<str> = read.source.into();
-    let loaded = |suite| LoadedSuite {
-        file: file.clone(),
-        word: word.clone(),
-        text: Arc::clone(&text),
-        is_found: false,
-        part: GatePart::Named,
-        suite,
-    };
-    Ok(read.suites.into_iter().map(loaded).collect())
+    let registry =
+        if target.store.is_some() { Arc::clone(registry) } else { with_own_store(registry, source, &bytes)? };
+    let source = suite::Source::read(&file, &bytes).map_err(printed)?;
+    let fitted = suite::fit_all(&source, target, &registry).map_err(printed)?;
+    fitted.notes.iter().for_each(|note| terminal::note(&format!("note: {file}: {note}")));
+    fitted.warnings.iter().for_each(failure::print_problems);
+    let origin =
+        Origin { source: source.into(), word, part: GatePart::Named, target: target.clone(), registry };
+    Ok(fitted.cells.into_iter().map(|cell| origin.loaded(cell)).collect())
 }

@@ -3,8 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use suite::scenario::{Case, Fitted, ScenarioSource, Unfit};
-use suite::{Registry, Replaced, read_store, registry, with_store};
+use suite::{Case, FitError, Fitted, NotTested, Registry, Source, Target, read_store, registry, with_store};
 
 use super::*;
 
@@ -37,27 +36,26 @@ fn with(store_file: &str) -> Registry {
     with_store(registry(), STORE, store.unwrap_or_else(|problems| panic!("{problems}")))
 }
 
-fn fit(row: &Row, case: Case, replaced: Replaced<'_>, registry: &Registry) -> Result<Fitted, Unfit> {
-    let source =
-        ScenarioSource { file: &row.question, bytes: row.text.as_bytes(), cell: &row.situation.cell, case };
-    scenario::fit(replaced, source, &[], registry)
+fn fit(row: &Row, case: Case, target: &Target, registry: &Registry) -> Result<Fitted, FitError> {
+    let source = Source::read(&row.question, row.text.as_bytes()).unwrap();
+    suite::fit(&source, Some(&row.situation.cell), &Target { case, ..target.clone() }, registry)
 }
 
 /// Fits a row to the store of registers with these further keys.
-fn fit_with(id: &str, keys: &str) -> Result<Fitted, Unfit> {
+fn fit_with(id: &str, keys: &str) -> Result<Fitted, FitError> {
     let row = rows().unwrap().into_iter().find(|row| row.id() == id).unwrap();
-    fit(&row, Case::Worst, Replaced::store(STORE), &with(&format!("{REGISTERS}{keys}")))
+    fit(&row, Case::Worst, &Target::store(STORE), &with(&format!("{REGISTERS}{keys}")))
 }
 
 /// How many questions have a row that fits. No row may have a mistake.
-fn fitting(replaced: Replaced<'_>, registry: &Registry) -> usize {
+fn fitting(target: Target, registry: &Registry) -> usize {
     let mut questions = BTreeSet::new();
     for row in rows().unwrap() {
         let ordinary = row.situation.worst_case.as_ref().map(|_| Case::Ordinary);
         for case in ordinary.into_iter().chain([Case::Worst]) {
-            match fit(&row, case, replaced, registry) {
+            match fit(&row, case, &target, registry) {
                 Ok(_) => drop(questions.insert(row.question.clone())),
-                Err(Unfit::Invalid(problems)) => panic!("{replaced:?}: {problems}"),
+                Err(FitError::Invalid(problems)) => panic!("{target:?}: {problems}"),
                 Err(_) => {}
             }
         }
@@ -67,7 +65,7 @@ fn fitting(replaced: Replaced<'_>, registry: &Registry) -> usize {
 
 #[test]
 fn most_scenarios_fit_a_minimal_store() {
-    assert!(fitting(Replaced::store(STORE), &with(&format!("{REGISTERS}{LEADER}"))) >= 35);
+    assert!(fitting(Target::store(STORE), &with(&format!("{REGISTERS}{LEADER}"))) >= 35);
 }
 
 #[test]
@@ -76,13 +74,13 @@ fn most_scenarios_fit_any_store() {
     let usual = registry();
     // The first start of the bundled node has a command of its own, so it is not crashed. Its members are given by address,
     // and it cannot renew a lease. It has no transactions for the two scenarios on isolation, no old version and no backup.
-    assert_eq!(fitting(Replaced::default(), &usual), FILES.len() - 7);
-    assert!(fitting(Replaced::store("etcd-gateway"), &usual) >= 45);
+    assert_eq!(fitting(Target::default(), &usual), FILES.len() - 7);
+    assert!(fitting(Target::store("etcd-gateway"), &usual) >= 45);
     for store in ["zookeeper", "nats", "redis-sentinel", "valkey-cluster", "patroni"] {
-        assert!(fitting(Replaced::store(store), &usual) >= 35, "{store}");
+        assert!(fitting(Target::store(store), &usual) >= 35, "{store}");
     }
-    assert!(fitting(Replaced::store(STORE), &with(LEADERLESS_SETS)) >= 15);
-    let single = Replaced { nodes: Some(1), ..Replaced::store(STORE) };
+    assert!(fitting(Target::store(STORE), &with(LEADERLESS_SETS)) >= 15);
+    let single = Target { nodes: Some(1), ..Target::store(STORE) };
     assert!(fitting(single, &with(&format!("{REGISTERS}{LEADER}"))) >= 15);
 }
 
@@ -94,7 +92,7 @@ fn a_row_with_alternatives_needs_one_of_them() {
         );
         fit_with("restore-own-backup/slow-copy", &keys).err()
     };
-    let missing = Unfit::Keys(vec!["actions.take-snapshot".to_owned()]);
+    let missing = FitError::from(NotTested::missing_keys(&["actions.take-snapshot"]));
     assert_eq!(["checkpoint", "take-snapshot", "compact"].map(lack), [None, None, Some(missing)]);
 }
 

@@ -20,7 +20,7 @@ pub(super) fn keep_called(roots: &mut [&mut YamlNode]) {
 }
 
 /// Removes the procedures that the steps of this root do not call.
-pub fn drop_uncalled(root: &mut YamlNode) {
+pub(crate) fn drop_uncalled(root: &mut YamlNode) {
     let called = called(root);
     if let Some(procedures) = procedures(root) {
         procedures.retain(|procedure| called.contains(&procedure.key));

@@ -22,7 +22,7 @@ mod thresholds;
 mod workload;
 mod writes;
 
-pub use called::drop_uncalled;
+pub(super) use called::drop_uncalled;
 pub(super) use checks::TIMEOUT;
 pub(super) use faults::{FaultsSection, SectionPresence, WEIGHT_MAX, fault};
 use feasible::Draft;
@@ -74,35 +74,40 @@ pub(super) struct Timed {
 /// The content of a file: the question, and either one suite or one suite per cell of its matrix.
 pub(super) type DecodedFile = (Option<Question>, Vec<Suite>);
 
-/// Reads the whole file.
+/// Reads the whole file. `fit` may change the tree of each cell before it is read.
 pub(super) fn file(
     root: &YamlNode,
     sets: &[String],
     registry: &Registry,
     out: &mut Diagnostics,
+    fit: &mut dyn FnMut(&mut YamlNode, &mut Diagnostics),
 ) -> Option<DecodedFile> {
+    let mut fitted = |mut root: YamlNode, others: &[&str], out: &mut Diagnostics| {
+        fit(&mut root, out);
+        suite(&root, sets, others, registry, out)
+    };
     let question = question::read(matrix::entry(root, "question"), out);
     let Some(matrix) = matrix::entry(root, "matrix") else {
         let filled = yaml::template::CellValues::none().fill_in(root, out).map(|(filled, _)| filled);
-        let suite = suite(filled.as_ref().unwrap_or(root), sets, &[], registry, out);
+        let suite = fitted(filled.unwrap_or_else(|| root.clone()), &[], out);
         return Some((question?, vec![suite?]));
     };
     let cells = matrix::read(root, matrix, out);
     matrix::refuse_sets(matrix, sets, out);
     if cells.is_empty() {
         // Still report the other mistakes. They do not depend on the cells.
-        suite(root, sets, &[], registry, out);
+        fitted(root.clone(), &[], out);
         return None;
     }
-    let read = |cell: &matrix::Cell| {
+    let read = |cell: matrix::Cell| {
         let mark = out.len();
         let others: Vec<&str> = matrix::names(matrix).into_iter().filter(|name| *name != cell.name).collect();
-        let suite = suite(&cell.root, sets, &others, registry, out);
+        let suite = fitted(cell.root, &others, out);
         out.annotate(mark, &cell.notes);
-        suite.map(|suite| Suite { cell: Some(cell.name.clone()), ..suite })
+        suite.map(|suite| Suite { cell: Some(cell.name), ..suite })
     };
     // Every cell is read, also after one with problems.
-    let suites: Vec<Option<Suite>> = cells.iter().map(read).collect();
+    let suites: Vec<Option<Suite>> = cells.into_iter().map(read).collect();
     let suites: Vec<Suite> = suites.into_iter().collect::<Option<_>>()?;
     matrix::controls(&suites, matrix, out);
     Some((question?, suites))
@@ -394,7 +399,7 @@ fn named<'n>(node: &'n YamlNode, what: &str, example: &str, out: &mut Diagnostic
 }
 
 /// A name that the registry does not have.
-pub fn unknown(place: &SourceSpan, what: &str, name: &str, known: &[&str]) -> Diagnostic {
+pub(super) fn unknown(place: &SourceSpan, what: &str, name: &str, known: &[&str]) -> Diagnostic {
     if name.contains(',') && name.split(',').all(|name| known.contains(&name.trim())) {
         let message = format!("this is one text, and no list of {what}s");
         return Diagnostic::new(place.clone(), message).label(format!("write `[{name}]`"));

@@ -1,33 +1,22 @@
 //! Portable scenarios: suites of steps that ask a question of any store, and expect no particular answer.
 //!
-//! A file with a `scenario:` section is written in terms of roles and failover times. [`fit`] turns one of its cells into an ordinary
-//! [`Suite`] for one store, so the usual reader checks it and the usual player runs it.
-//! Invariant: a cell is fitted whole or not at all. Only steps that are marked `optional` are ever left out.
+//! A file with a `scenario:` section is written in terms of roles and failover times. [`crate::fit()`] turns one of its cells into an
+//! ordinary suite for one store, so the usual reader checks it and the usual player runs it. This module has what the file says about itself.
 
-mod bindings;
-mod calls;
-mod cases;
-mod failovers;
-mod fitting;
 mod outline;
-mod size;
 
 use std::collections::BTreeMap;
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-pub use cases::Case;
-pub use failovers::expanded as expand_failovers;
-pub use fitting::fit;
-pub(crate) use fitting::fit_all;
 pub use outline::outline;
-pub(crate) use outline::{FAULT_MODELS, HITS, MAJORITIES, ROLES, SIZES, TOPICS, VERSIONS};
+pub(crate) use outline::{
+    FAULT_MODELS, HITS, MAJORITIES, ROLES, SITUATION, SIZES, TOPICS, VERSIONS, scenario as read_outline,
+};
 pub use script::rule::NO_EFFECT;
 
 use crate::Bilingual;
-use crate::diagnostics::{Problems, StoreLack};
-use crate::model::Suite;
 
 /// The label of the step that begins the fault.
 pub const FAULT: &str = "fault";
@@ -42,12 +31,12 @@ pub const MAJORITY_ALONE: &str = "majority_alone";
 pub const CONTROL: &str = include_str!("control.yaml");
 
 /// The key that marks a file as a portable scenario.
-const SECTION: &str = "scenario";
+pub(crate) const SECTION: &str = "scenario";
 /// The key beside a step that may be left out for a store that cannot take it.
 pub(crate) const OPTIONAL: &str = "optional";
 /// The value of `optional` for the steps of a list of which the store must be able to take at least one.
 pub(crate) const ONE_OF: &str = "one-of";
-/// The key beside a step that belongs to only one [`Case`], and the key of a situation that describes both.
+/// The key beside a step that belongs to only one [`crate::Case`], and the key of a situation that describes both.
 pub(crate) const WORST_CASE: &str = "worst-case";
 
 /// What a scenario file says about itself, for any store.
@@ -175,62 +164,6 @@ pub enum ClusterSize {
     Single,
 }
 
-/// One cell of a scenario file.
-#[derive(Clone, Copy, Debug)]
-pub struct ScenarioSource<'a> {
-    /// The name of the file in messages.
-    pub file: &'a str,
-    pub bytes: &'a [u8],
-    pub cell: &'a str,
-    pub case: Case,
-}
-
-/// A cell that is ready to run on one store.
-#[derive(Clone, Debug, PartialEq)]
-pub struct Fitted {
-    pub suite: Suite,
-    /// As in the file, except that a cluster of fewer than three nodes never keeps a majority.
-    pub situation: Situation,
-    /// The time that `1 failover` stands for.
-    pub failover_ns: u64,
-    /// Whether the cell names a role, and an arbitrary node took its place because the store does not report its leader.
-    pub hits_any_node: bool,
-    /// A sentence for each change that was made for this store.
-    pub notes: Vec<String>,
-}
-
-/// Why a cell cannot run on a store.
-#[derive(Clone, Debug, PartialEq)]
-pub enum Unfit {
-    /// The store file lacks these keys, such as `actions.transfer-leader`.
-    Keys(Vec<String>),
-    /// The store file, or `--nodes`, allows no cluster of this size.
-    Size(ClusterSize),
-    /// The fault can end a node, and the store file says `keeps: nothing`.
-    KeepsNothing,
-    /// The cell is about an upgrade, and no other version is known.
-    NoOldVersion,
-    /// No key would help, for this reason.
-    Unsupported(String),
-    /// The scenario or a `--set` argument has a mistake.
-    Invalid(Problems),
-}
-
-impl Unfit {
-    /// One step that the store cannot take may cause further diagnostics, so a lack explains all of them.
-    pub fn of(problems: Problems) -> Self {
-        let mut keys = Vec::new();
-        for lack in problems.all().iter().flat_map(|problem| &problem.lacks) {
-            match lack {
-                StoreLack::Unsupported(why) => return Unfit::Unsupported(why.clone()),
-                StoreLack::Key(key) if !keys.contains(key) => keys.push(key.clone()),
-                StoreLack::Key(_) => {}
-            }
-        }
-        if keys.is_empty() { Unfit::Invalid(problems) } else { Unfit::Keys(keys) }
-    }
-}
-
 /// Whether a file is a portable scenario.
 pub fn is_scenario(bytes: &[u8]) -> bool {
     crate::has_any_key(bytes, &[SECTION])
@@ -246,20 +179,5 @@ impl fmt::Display for ClusterSize {
             ClusterSize::Even => "an even number of nodes",
             ClusterSize::Single => "a single node",
         })
-    }
-}
-
-impl fmt::Display for Unfit {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Unfit::Keys(keys) => write!(f, "it needs `{}` in the store file", keys.join("` and `")),
-            Unfit::Size(size) => write!(f, "it needs a replica group of {size}"),
-            Unfit::KeepsNothing => {
-                f.write_str("it can kill a node, and the store file says `keeps: nothing`")
-            }
-            Unfit::NoOldVersion => f.write_str("it needs an old version under `upgrade` in the store file"),
-            Unfit::Unsupported(why) => f.write_str(why),
-            Unfit::Invalid(problems) => write!(f, "{problems}"),
-        }
     }
 }

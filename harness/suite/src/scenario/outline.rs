@@ -10,8 +10,7 @@ use crate::Bilingual;
 use crate::decode::{both_languages, choice, one_of, possible};
 use crate::diagnostics::{Diagnostic, Diagnostics, Problems};
 use crate::fields::{Fields, scalar};
-use crate::tree::{self, YamlNode, YamlValue};
-use crate::{characters, encoding};
+use crate::tree::{YamlNode, YamlValue};
 
 pub(crate) const TOPICS: [(&str, Topic); 6] = [
     ("nodes", Topic::Nodes),
@@ -44,36 +43,15 @@ pub(crate) const VERSIONS: [(&str, Option<Versions>); 3] = [
 pub(super) const FLAGS: [(&str, bool); 2] = [("true", true), ("false", false)];
 
 /// The key of a cell that describes it.
-pub(super) const SITUATION: &str = "situation";
+pub(crate) const SITUATION: &str = "situation";
 
-/// A scenario file as a tree, with its description.
-pub(super) struct ParsedScenario {
-    pub(super) scenario: Scenario,
-    pub(super) root: YamlNode,
-    pub(super) source: String,
-}
-
-/// Reads what a scenario file says about itself. Its steps are checked only by [`super::fit`].
+/// Reads what a scenario file says about itself. Its steps are checked only when it is fitted.
 pub fn outline(file: &str, bytes: &[u8]) -> Result<Scenario, Problems> {
-    parse(file, bytes).map(|parsed| parsed.scenario)
+    let source = crate::Source::read(file, bytes)?;
+    source.scenario().cloned().ok_or_else(|| source.mistake(format!("the scenario has no `{SECTION}`")))
 }
 
-pub(super) fn parse(file: &str, bytes: &[u8]) -> Result<ParsedScenario, Problems> {
-    let mut out = Diagnostics::default();
-    let source = encoding::text(bytes, &mut out);
-    let root = if out.is_empty() { tree::parse(&source, &mut out) } else { None };
-    if let Some(mut root) = root {
-        characters::clean(&mut root, &source, &mut out);
-        if let Some(scenario) = scenario(&root, &mut out)
-            && out.is_empty()
-        {
-            return Ok(ParsedScenario { scenario, root, source });
-        }
-    }
-    Err(crate::problems(out, file, source, &[]))
-}
-
-fn scenario(root: &YamlNode, out: &mut Diagnostics) -> Option<Scenario> {
+pub(crate) fn scenario(root: &YamlNode, out: &mut Diagnostics) -> Option<Scenario> {
     let mut fields = Fields::new(root, "the scenario", out)?;
     let name = fields.require("name", "name: leader-crash", out);
     let name = name.and_then(|entry| scalar(&entry.value, "a name", out));

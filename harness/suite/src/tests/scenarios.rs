@@ -7,8 +7,10 @@ use std::path::Path;
 use script::model::{OpFunction, ScriptStep, Verb};
 
 use super::schema::{invalid, yaml};
-use crate::scenario::{self, ClusterSize, Fitted, Majority, ScenarioSource, Unfit};
-use crate::{Registry, Replaced, read_file_for, read_store, registry, with_store};
+use crate::scenario::{self, ClusterSize, Majority};
+use crate::{
+    Case, FitError, Fitted, Measured, NotTested, Registry, Source, Target, read_store, registry, with_store,
+};
 
 const STORE: &str = "store.yaml";
 const SECOND: u64 = 1_000_000_000;
@@ -53,8 +55,8 @@ fn shipped() -> Vec<(String, String)> {
 }
 
 /// The cases of a cell that are run.
-fn cases(situation: &scenario::Situation) -> impl Iterator<Item = scenario::Case> + use<> {
-    situation.worst_case.as_ref().map(|_| scenario::Case::Ordinary).into_iter().chain([scenario::Case::Worst])
+fn cases(situation: &scenario::Situation) -> impl Iterator<Item = Case> + use<> {
+    situation.worst_case.as_ref().map(|_| Case::Ordinary).into_iter().chain([Case::Worst])
 }
 
 fn scenario_with(situation: &str, steps: &str) -> String {
@@ -64,10 +66,13 @@ fn scenario_with(situation: &str, steps: &str) -> String {
     )
 }
 
-fn fit(text: &str, replaced: Replaced<'_>, store_file: &str) -> Result<Fitted, Unfit> {
-    let source =
-        ScenarioSource { file: "x.yaml", bytes: text.as_bytes(), cell: "only", case: scenario::Case::Worst };
-    scenario::fit(Replaced { store: Some(STORE), ..replaced }, source, &[], &with(store_file))
+fn fit(text: &str, target: Target, store_file: &str) -> Result<Fitted, FitError> {
+    let source = Source::read("x.yaml", text.as_bytes()).map_err(FitError::Invalid)?;
+    crate::fit(&source, None, &Target { store: Some(STORE.to_owned()), ..target }, &with(store_file))
+}
+
+fn after_failover(failover_ns: Option<u64>) -> Target {
+    Target { measured: Measured { failover_ns, ..Measured::default() }, ..Target::default() }
 }
 
 fn steps(fitted: &Fitted) -> Vec<&ScriptStep> {
@@ -83,7 +88,7 @@ fn an_eventually_consistent_store_gets_a_workload_that_compares_its_replicas() {
     for (functions, workload) in [(locks.to_owned(), "register"), (format!("{locks}{sets}"), "set")] {
         let store = format!("{MINIMAL}{functions}converges: 1s\n");
         let scenario = scenario_with("", "{ kill: n1, label: fault }");
-        let suite = fit(&scenario, Replaced::default(), &store).unwrap().suite;
+        let suite = fit(&scenario, Target::default(), &store).unwrap().suite;
         assert_eq!(suite.workload.kind, workload);
         assert!(suite.checks.iter().any(|used| used.check == "converges"), "{workload}");
     }
@@ -97,18 +102,19 @@ fn every_scenario_has_its_labels_and_is_valid_by_the_schema() {
     let control = ("control".to_owned(), scenario::CONTROL.to_owned());
     for (name, text) in shipped().into_iter().chain([control]) {
         assert_eq!(invalid(&schema, &yaml(&text), &name), None);
-        let outline = scenario::outline(&name, text.as_bytes()).unwrap();
+        let source = Source::read(&name, text.as_bytes()).unwrap();
+        let outline = source.scenario().unwrap();
         assert_eq!(outline.name, name);
         for (situation, case) in outline
             .situations
             .iter()
             .flat_map(|situation| cases(situation).map(move |case| (situation, case)))
         {
-            let source = ScenarioSource { file: &name, bytes: text.as_bytes(), cell: &situation.cell, case };
-            let fit = |replaced| scenario::fit(replaced, source, &[], &registry);
-            let mut others = ["etcd-gateway", "patroni", "postgres"].into_iter().map(Replaced::store);
-            let on_others = || others.find_map(|replaced| fit(replaced).ok());
-            let fitted = fit(Replaced::default()).ok().or_else(on_others).unwrap();
+            let fit =
+                |target| crate::fit(&source, Some(&situation.cell), &Target { case, ..target }, &registry);
+            let mut others = ["etcd-gateway", "patroni", "postgres"].into_iter().map(Target::store);
+            let on_others = || others.find_map(|target| fit(target).ok());
+            let fitted = fit(Target::default()).ok().or_else(on_others).unwrap();
             let labels: BTreeSet<&str> =
                 steps(&fitted).iter().filter_map(|step| step.label.as_deref()).collect();
             let reported = situation.reports.keys().map(String::as_str);
@@ -123,7 +129,7 @@ fn every_scenario_has_its_labels_and_is_valid_by_the_schema() {
 fn times_follow_the_measured_failover() {
     let text = scenario_with("", "{ wait: 2.5 failovers, label: fault }");
     let hold_ns = |failover_ns| {
-        let fitted = fit(&text, Replaced { failover_ns, ..Replaced::default() }, MINIMAL).unwrap();
+        let fitted = fit(&text, after_failover(failover_ns), MINIMAL).unwrap();
         let step = steps(&fitted).into_iter().find(|step| step.label.as_deref() == Some("fault")).unwrap();
         let Verb::Wait { hold_ns, .. } = step.verb else { panic!("{step:?}") };
         assert!(fitted.suite.quiesce_ns >= 10 * fitted.failover_ns);
@@ -136,8 +142,8 @@ fn times_follow_the_measured_failover() {
 
 #[test]
 fn what_a_store_file_lacks_is_named_by_its_key() {
-    let keys = |step: &str, store_file| match fit(&scenario_with("", step), Replaced::default(), store_file) {
-        Err(Unfit::Keys(keys)) => keys,
+    let keys = |step: &str, store_file| match fit(&scenario_with("", step), Target::default(), store_file) {
+        Err(FitError::NotTested(NotTested::MissingKeys { keys })) => keys,
         other => panic!("{step}: {other:?}"),
     };
     assert_eq!(keys("{ transfer: { from: L } }", MINIMAL), ["actions.transfer-leader"]);
@@ -157,13 +163,13 @@ fn an_optional_step_is_left_out_only_if_the_store_cannot_take_it() {
         "",
         "{ snapshot: L, optional: true, label: order }, { put: { key: k, value: 1 }, optional: true, label: write }",
     );
-    let fitted = fit(&text, Replaced::default(), MINIMAL).unwrap();
+    let fitted = fit(&text, Target::default(), MINIMAL).unwrap();
     let labels: Vec<&str> = steps(&fitted).iter().filter_map(|step| step.label.as_deref()).collect();
     assert!(labels.contains(&"write") && !labels.contains(&"order"), "{labels:?}");
 
     let text = scenario_with("", "{ wait: role(L) = leader, optional: true, label: leads }");
     let waits = |store_file| {
-        let fitted = fit(&text, Replaced::default(), store_file).unwrap();
+        let fitted = fit(&text, Target::default(), store_file).unwrap();
         steps(&fitted).iter().any(|step| step.label.as_deref() == Some("leads"))
     };
     assert!(waits(MINIMAL) && !waits(LEADERLESS_SETS));
@@ -171,9 +177,9 @@ fn an_optional_step_is_left_out_only_if_the_store_cannot_take_it() {
 
 #[test]
 fn a_store_of_sets_without_a_leader_gets_its_own_calls_at_any_node() {
-    let fitted = fit(&scenario_with("role: leader", "{ isolate: L }"), Replaced::default(), LEADERLESS_SETS);
+    let fitted = fit(&scenario_with("role: leader", "{ isolate: L }"), Target::default(), LEADERLESS_SETS);
     let fitted = fitted.unwrap();
-    assert!(fitted.hits_any_node);
+    assert!(fitted.hits_any_node());
     let functions: Vec<OpFunction> = steps(&fitted)
         .iter()
         .filter_map(|step| match &step.verb {
@@ -182,17 +188,17 @@ fn a_store_of_sets_without_a_leader_gets_its_own_calls_at_any_node() {
         })
         .collect();
     assert_eq!(functions, [OpFunction::Add, OpFunction::Members]);
-    let killed = fit(&scenario_with("", "{ kill: L }"), Replaced::default(), LEADERLESS_SETS);
-    assert_eq!(killed, Err(Unfit::KeepsNothing));
+    let killed = fit(&scenario_with("", "{ kill: L }"), Target::default(), LEADERLESS_SETS);
+    assert_eq!(killed, Err(NotTested::KeepsNothing.into()));
 }
 
 #[test]
 fn a_small_cluster_keeps_no_majority_and_may_be_too_small() {
-    let two = Replaced { nodes: Some(2), ..Replaced::default() };
-    let fitted = fit(&scenario_with("", "{ kill: L }"), two, MINIMAL).unwrap();
-    assert_eq!((fitted.suite.system.nodes, fitted.situation.majority), (2, Majority::Lost));
+    let two = Target { nodes: Some(2), ..Target::default() };
+    let fitted = fit(&scenario_with("", "{ kill: L }"), two.clone(), MINIMAL).unwrap();
+    assert_eq!((fitted.suite.system.nodes, fitted.situation.unwrap().majority), (2, Majority::Lost));
     let refused = fit(&scenario_with("size: 3+", "{ kill: L }"), two, MINIMAL);
-    assert_eq!(refused, Err(Unfit::Size(ClusterSize::ThreeOrMore)));
+    assert_eq!(refused, Err(NotTested::ClusterSize { needs: ClusterSize::ThreeOrMore }.into()));
 }
 
 #[test]
@@ -200,17 +206,18 @@ fn a_cell_that_does_not_fit_is_left_out_with_a_note() {
     let text = "version: 1\nname: x\nscenario: { topic: nodes, en: Why, zh: 为何 }\nmatrix:\n\
         - { cell: crash, situation: { en: A, zh: 甲 }, steps: [{ kill: L }] }\n\
         - { cell: transfer, situation: { en: B, zh: 乙 }, steps: [{ transfer: { from: L } }] }\n";
-    let (read, notes) =
-        read_file_for(Replaced::store(STORE), "x.yaml", text.as_bytes(), &[], &with(MINIMAL)).unwrap();
-    assert_eq!(read.suites.iter().map(crate::Suite::title).collect::<Vec<_>>(), ["x/crash"]);
-    let expected = "the cell `transfer` cannot run: it needs `actions.transfer-leader` in the store file";
+    let source = Source::read("x.yaml", text.as_bytes()).unwrap();
+    let crate::FittedFile { cells, notes, .. } =
+        crate::fit_all(&source, &Target::store(STORE), &with(MINIMAL)).unwrap();
+    assert_eq!(Vec::from_iter(cells.iter().map(|fitted| fitted.suite.title())), ["x/crash"]);
+    let expected = "the cell `transfer` cannot run: add `actions.transfer-leader` to the store file";
     assert!(notes.iter().any(|note| note == expected), "{notes:?}");
 }
 
 #[test]
 fn mistakes_in_a_scenario_are_shown_where_they_stand() {
-    let problems = |text: &str| match fit(text, Replaced::default(), MINIMAL) {
-        Err(Unfit::Invalid(problems)) => problems.to_string(),
+    let problems = |text: &str| match fit(text, Target::default(), MINIMAL) {
+        Err(FitError::Invalid(problems)) => problems.to_string(),
         other => panic!("{other:?}"),
     };
     let misspelt = problems(&scenario_with("", "{ kil: L }"));
@@ -218,4 +225,69 @@ fn mistakes_in_a_scenario_are_shown_where_they_stand() {
     assert!(problems(&scenario_with("majority: gone", "{ kill: L }")).contains("x.yaml:5"));
     let expecting = scenario_with("", "{ kill: L }").replace("cell: only,", "cell: only, expect: safe,");
     assert!(problems(&expecting).contains("its cells expect nothing"));
+}
+
+fn ordinary(sections: &str) -> String {
+    format!("version: 1\nname: x\nsystem: {{ use: raftkv, nodes: 3 }}\n{sections}")
+}
+
+fn texts(fitted: &Fitted) -> Vec<&str> {
+    steps(fitted).into_iter().map(|step| step.text.as_str()).collect()
+}
+
+#[test]
+fn an_ordinary_suite_chooses_its_steps_and_counts_in_failovers() {
+    let text = ordinary(
+        "steps:\n  - { call: crash, only-if: pre_vote }\n  - { wait: 1s 2 failovers, unless: pre_vote, note: after 2 failovers }\n  \
+         - { transfer: { from: n1 }, optional: true }\n  - { put: { key: k, value: 1 }, optional: true }\n\
+         procedures: { crash: { steps: [kill: n1] } }\n",
+    );
+    let assumed = fit(&text, Target::default(), MINIMAL).unwrap();
+    assert_eq!(assumed.needs, crate::Needs { failover: true, labels: true, disks: false });
+    assert_eq!(Vec::from_iter(steps(&assumed).iter().map(|step| step.line)), [6, 8]);
+    assert_eq!(texts(&assumed)[0], "wait: 3s");
+    assert_eq!(steps(&assumed)[0].note.as_deref(), Some("after 2 failovers"));
+    assert_eq!(
+        assumed.remarks,
+        [
+            "x.yaml:5: this step is left out, because the store lacks the capability `pre_vote`",
+            "x.yaml:7: this step is left out, because the store cannot take it",
+        ]
+    );
+
+    let mut target = after_failover(Some(4 * SECOND));
+    assert_eq!(texts(&fit(&text, target.clone(), MINIMAL).unwrap())[0], "wait: 9s");
+    target.measured.labels = Some(["pre_vote".to_owned()].into());
+    assert!(texts(&fit(&text, target, MINIMAL).unwrap()).contains(&"kill: n1"));
+
+    let stated = fit(&text, Target::default(), &format!("{MINIMAL}failover: 3s\n")).unwrap();
+    assert_eq!((texts(&stated)[0], stated.needs.failover), ("wait: 7s", false));
+}
+
+#[test]
+fn the_text_of_a_fitted_cell_is_a_suite_of_its_own() {
+    let text = ordinary(
+        "steps: [{ wait: '${{ n }} failovers' }, { kill: n1, unless: keeps }, { heal: all }]\n\
+         matrix: [{ cell: short, values: { n: 1 }, expect: safe }, { cell: long, values: { n: 3 }, expect: safe }]\n",
+    );
+    let source = Source::read("x.yaml", text.as_bytes()).unwrap();
+    let long = crate::fit(&source, Some("long"), &after_failover(Some(2 * SECOND)), &registry()).unwrap();
+    let again =
+        crate::fit(&Source::read("", long.text.as_bytes()).unwrap(), None, &Target::default(), &registry())
+            .unwrap();
+    assert_eq!((again.suite.title(), texts(&again)), ("x/long".to_owned(), vec!["wait: 6s", "heal: all"]));
+    assert_eq!((texts(&long), &again.text), (texts(&again), &long.text));
+}
+
+#[test]
+fn a_step_that_is_not_optional_stays_a_mistake_of_an_ordinary_suite() {
+    for (steps, message) in [
+        ("{ transfer: { from: n1 } }", "transfer"),
+        ("{ transfer: { from: n1 }, optional: one-of }, { snapshot: n1, optional: one-of }", "transfer"),
+        ("{ kill: n1, only-if: disk }", "there is no capability `disk`"),
+    ] {
+        let refused = fit(&ordinary(&format!("steps: [{steps}]\n")), Target::default(), MINIMAL);
+        let Err(FitError::Invalid(problems)) = refused else { panic!("{refused:?}") };
+        assert!(problems.all().len() == 1 && problems.to_string().contains(message), "{problems}");
+    }
 }

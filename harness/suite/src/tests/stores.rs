@@ -4,7 +4,9 @@ use std::path::Path;
 
 use stores::described::{Description, Transport, WriteTime};
 
-use crate::{read_file_for, read_store, registry, store_file_of, with_store};
+use crate::{
+    Problems, Registry, Source, Suite, Target, fit_all, read_store, registry, store_file_of, with_store,
+};
 
 const MY_KV: &str = r#"
 name: my-kv
@@ -124,6 +126,12 @@ fn braces_of_other_languages_are_left_alone() {
     );
 }
 
+/// The first cell of a suite for a target, and the notes.
+fn fitted(text: &str, target: &Target, registry: &Registry) -> Result<(Suite, Vec<String>), Problems> {
+    let mut file = fit_all(&Source::read("theirs.yaml", text.as_bytes())?, target, registry)?;
+    Ok((file.cells.swap_remove(0).suite, file.notes))
+}
+
 #[test]
 fn a_suite_of_another_store_runs_on_this_one_without_what_it_cannot_do() {
     let suite = "version: 1\nname: theirs\nsystem: { use: raftkv, nodes: 5, rules: { preset: paper } }\n\
@@ -131,15 +139,8 @@ fn a_suite_of_another_store_runs_on_this_one_without_what_it_cannot_do() {
                  faults: { every: 2s..4s, mix: [{ kill: { target: leader, for: 1s } }, { transfer-leader: {} }] }\n\
                  checks: [linearizable, election-safety]\nthresholds: { ops_ok: [count>=3000] }\nexpect: safe\n";
     let registry = with_store(registry(), "my-kv.yaml", my_kv());
-    let read = read_file_for(
-        crate::Replaced::store("my-kv.yaml"),
-        "theirs.yaml",
-        suite.as_bytes(),
-        &["reads=local".to_owned()],
-        &registry,
-    );
-    let (file, notes) = read.unwrap_or_else(|problems| panic!("{problems}"));
-    let suite = &file.suites[0];
+    let target = Target { sets: vec!["reads=local".to_owned()], ..Target::store("my-kv.yaml") };
+    let (suite, notes) = fitted(suite, &target, &registry).unwrap_or_else(|problems| panic!("{problems}"));
     assert_eq!((suite.system.system.as_str(), suite.system.nodes), ("my-kv", 5));
     assert_eq!(suite.system.rules.as_ref().expect("it has settings").set["reads"], "local");
     assert_eq!(suite.system.described.as_deref(), Some(&my_kv()), "the plan needs nothing of the file");
@@ -160,10 +161,9 @@ fn a_mix_that_needs_no_cas_stays_on_a_store_without_it() {
     let suite = "version: 1\nname: theirs\nsystem: { use: raftkv }\nduration: 5s\n\
                  workload: { kind: register, mix: { write: 1 }, write-once: 20% }\n";
     let registry = with_store(registry(), "my-kv.yaml", my_kv());
-    let replaced = crate::Replaced::store("my-kv.yaml");
-    let (fitted, _) = read_file_for(replaced, "theirs.yaml", suite.as_bytes(), &[], &registry).unwrap();
+    let (fitted, _) = fitted(suite, &Target::store("my-kv.yaml"), &registry).unwrap();
     let written = crate::read("theirs.yaml", suite.as_bytes(), &[], &registry).unwrap();
-    assert_eq!(fitted.suites[0].workload.settings, written.workload.settings);
+    assert_eq!(fitted.workload.settings, written.workload.settings);
 }
 
 #[test]
@@ -171,8 +171,7 @@ fn a_check_that_another_store_does_not_get_is_named_in_a_note() {
     let suite = "version: 1\nname: theirs\nsystem: { use: etcd-gateway }\nworkload: { kind: register }\n\
                  duration: 10s\nchecks: [linearizable, exactly-once]\n";
     let registry = with_store(registry(), "my-kv.yaml", my_kv());
-    let replaced = crate::Replaced::store("my-kv.yaml");
-    let read = read_file_for(replaced, "theirs.yaml", suite.as_bytes(), &[], &registry);
+    let read = fitted(suite, &Target::store("my-kv.yaml"), &registry);
     let (_, notes) = read.unwrap_or_else(|problems| panic!("{problems}"));
     let dropped = Vec::from_iter(notes.iter().filter(|note| note.contains("is not checked")));
     assert!(matches!(dropped[..], [note] if note.starts_with("`exactly-once`")), "{notes:?}");
@@ -194,8 +193,9 @@ fn every_general_suite_fits_other_sizes_and_other_stores() {
             .filter(|nodes| *nodes > 2 || !needs_three)
         {
             for store in [None, Some("my-kv.yaml"), Some("etcd-gateway")] {
-                let replaced = crate::Replaced { store, nodes: Some(nodes), ..Default::default() };
-                if let Err(problems) = read_file_for(replaced, "suite", &bytes, &[], &registry) {
+                let target =
+                    Target { store: store.map(str::to_owned), nodes: Some(nodes), ..Default::default() };
+                if let Err(problems) = crate::read_for("suite", &bytes, &target, &registry) {
                     panic!("{} on {nodes} nodes of {store:?}: {problems}", path.display());
                 }
             }
@@ -207,12 +207,9 @@ fn every_general_suite_fits_other_sizes_and_other_stores() {
 fn fewer_nodes_keep_the_last_node_as_a_target_and_the_overlap_of_quorums() {
     let suite = "version: 1\nname: a\nsystem: { use: raftkv, nodes: 7, rules: { quorum: 'election=4,replication=5' } }\n\
                  workload: { kind: register }\nduration: 9s\nfaults: { every: 2s, mix: [{ kill: { target: n7, for: 1s } }] }\n";
-    let read = |suite: &str| {
-        let replaced = crate::Replaced { nodes: Some(3), ..Default::default() };
-        read_file_for(replaced, "a.yaml", suite.as_bytes(), &[], &registry())
-    };
-    let (file, notes) = read(suite).unwrap();
-    assert_eq!(file.suites[0].system.rules.as_ref().unwrap().set["quorum"], "election=2,replication=3");
+    let read = |suite: &str| fitted(suite, &Target { nodes: Some(3), ..Target::default() }, &registry());
+    let (smaller, notes) = read(suite).unwrap();
+    assert_eq!(smaller.system.rules.as_ref().unwrap().set["quorum"], "election=2,replication=3");
     assert!(notes.iter().any(|note| note.contains("n3, in place of n7")), "{notes:?}");
     assert!(read(&suite.replace("n7", "n6")).unwrap_err().to_string().contains("no node `n6`"));
 }

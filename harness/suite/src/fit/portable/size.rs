@@ -5,7 +5,7 @@
 
 use stores::system::StoreFacts;
 
-use super::ClusterSize;
+use crate::scenario::ClusterSize;
 
 /// The replicas of a cluster if nobody asks for another number.
 const USUAL: u16 = 3;

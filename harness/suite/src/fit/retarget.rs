@@ -2,23 +2,25 @@
 //!
 //! Invariant: each fault or call that the store lacks is a sentence for the user. What was said about the other store goes without
 //! a word: its rules, its bounds and its checks. The run then makes all checks that fit.
-//! Steps and matrices are not changed, because they are written for one store. Portable ones are fitted by [`crate::scenario`].
+//! Steps and the sections of cells are not changed here.
 
 use events::moment::{Moment, aim, is_around_actor};
 use stores::system::NodeId;
 use vocabulary::sql;
 
+use super::edit::{self, entry_mut, scalar_at, text};
+use super::{Draft, Target};
 use crate::decode::{self, SystemSection};
 use crate::diagnostics::{Diagnostics, SourceSpan};
 use crate::entries::{Registry, SystemEntry, WorkloadEntry};
 use crate::model::WHEN;
-use crate::tree::{self, MapEntry, Quoting, YamlNode, YamlScalar, YamlValue};
+use crate::tree::{MapEntry, YamlNode, YamlValue};
 use crate::{scalars, settings};
 
 /// The keys of `system` that say nothing about the store itself.
 const KEPT: [&str; 6] = ["speed", "tcp-retry", "nodes", "spares", "data", "network"];
 /// The keys of `workload` that say nothing about the operations.
-pub(crate) const CLIENTS: [&str; 3] = ["clients", "rate", "op-timeout"];
+pub(super) const CLIENTS: [&str; 3] = ["clients", "rate", "op-timeout"];
 /// The settings of faults that a small cluster cannot have, each with the nodes that it needs.
 const NEEDS_NODES: [(&str, &str, u16); 8] = [
     ("shape", "ring", 4),
@@ -31,8 +33,26 @@ const NEEDS_NODES: [(&str, &str, u16); 8] = [
     ("shape", "split", 2),
 ];
 
+/// The draft of a suite for the store of the target, with this number of nodes if one is given.
+pub(super) fn draft(mut root: YamlNode, nodes: Option<u16>, target: &Target, registry: &Registry) -> Draft {
+    let mut notes = Vec::new();
+    let mut dropped_checks = Vec::new();
+    let store = target.store.as_deref().and_then(|word| registry.system(word));
+    if store.is_some() {
+        dropped_checks = checks_for_any_store(&root);
+        entry_mut(&mut root, &["system"]).and_then(|system| edit::remove(system, "rules"));
+    }
+    if let Some(nodes) = nodes.or_else(|| size_for(&root, store?)) {
+        resize(&mut root, nodes, registry, &mut notes);
+    }
+    if let Some(store) = store {
+        notes.extend(adapt(&mut root, store, target.workload.as_deref(), registry));
+    }
+    Draft { root, notes, dropped_checks, situation: None }
+}
+
 /// Changes the tree of a suite so that it runs on this store, with the workload `kind` if one is named. Returns the changes.
-pub(crate) fn adapt(
+pub(super) fn adapt(
     root: &mut YamlNode,
     store: &SystemEntry,
     kind: Option<&str>,
@@ -68,7 +88,7 @@ pub(crate) fn adapt(
 }
 
 /// The number of nodes that the store file asks for, unless the suite has one of its sizes.
-pub(crate) fn size_for(root: &YamlNode, store: &SystemEntry) -> Option<u16> {
+fn size_for(root: &YamlNode, store: &SystemEntry) -> Option<u16> {
     let own = own_size(root);
     if own.is_some_and(|own| store.facts.sizes.contains(&own)) {
         return None;
@@ -81,7 +101,7 @@ fn own_size(root: &YamlNode) -> Option<u16> {
 }
 
 /// The names of the checks of a suite. Those of a suite for the bundled store are left out, because they mostly need its trace.
-pub(crate) fn checks_for_any_store(root: &YamlNode) -> Vec<String> {
+fn checks_for_any_store(root: &YamlNode) -> Vec<String> {
     let is_bundled = entry(root, "system").and_then(|system| scalar_at(system, "use"))
         == Some(stores::registry::BUNDLED.name);
     let checks = entry(root, "checks").filter(|_| !is_bundled).map_or(&[][..], crate::fields::items);
@@ -92,23 +112,12 @@ pub(crate) fn checks_for_any_store(root: &YamlNode) -> Vec<String> {
     checks.iter().filter_map(name).collect()
 }
 
-/// Removes the rules of the store that a suite was written for.
-pub(crate) fn drop_rules(root: &mut YamlNode) {
-    if let Some(YamlNode { value: YamlValue::Map(system), .. }) = entry_mut(root, &["system"]) {
-        system.retain(|entry| entry.key != "rules");
-    }
-}
-
 fn entry<'n>(map: &'n YamlNode, key: &str) -> Option<&'n YamlNode> {
     map.entry(key).map(|entry| &entry.value)
 }
 
-pub(crate) fn scalar_at<'n>(map: &'n YamlNode, key: &str) -> Option<&'n str> {
-    if let YamlValue::Scalar(scalar) = &entry(map, key)?.value { Some(&scalar.text) } else { None }
-}
-
 /// Removes the pauses between the statements of a transaction, unless the store has a SQL client. Returns a sentence if there were any.
-pub(crate) fn drop_pause(workload: &mut YamlNode, store: &SystemEntry) -> Option<String> {
+pub(super) fn drop_pause(workload: &mut YamlNode, store: &SystemEntry) -> Option<String> {
     let YamlValue::Map(entries) = &mut workload.value else { return None };
     let at = entries
         .iter()
@@ -140,10 +149,8 @@ fn keep_limits(workload: &mut YamlNode, store: &SystemEntry, place: &SourceSpan,
         ("rate", rate.map(|rate| format!("{rate}/s"))),
         ("clients", clients.map(|clients| clients.to_string())),
     ];
-    let YamlValue::Map(entries) = &mut workload.value else { return };
     for (key, value) in changes.into_iter().filter_map(|(key, value)| Some((key, value?))) {
-        entries.retain(|entry| entry.key != key);
-        entries.push(MapEntry { key: key.to_owned(), key_place: place.clone(), value: text(&value, place) });
+        edit::set(workload, key, &value, place);
         notes.push(format!("`{key}` is {value}, by the `limits` of {}", store.entry.name));
     }
 }
@@ -179,7 +186,7 @@ fn translate_rules(fault: &mut YamlNode, store: &SystemEntry, notes: &mut Vec<St
 }
 
 /// Gives the system of a suite `nodes` nodes. A cell that has its own number keeps it.
-pub(crate) fn resize(root: &mut YamlNode, nodes: u16, registry: &Registry, notes: &mut Vec<String>) {
+fn resize(root: &mut YamlNode, nodes: u16, registry: &Registry, notes: &mut Vec<String>) {
     let own = own_size(root).unwrap_or(decode::NODES);
     resize_quorums(root, own, nodes, notes);
     for (key, word, needed) in NEEDS_NODES {
@@ -191,25 +198,11 @@ pub(crate) fn resize(root: &mut YamlNode, nodes: u16, registry: &Registry, notes
         retarget_last_node(root, own, nodes, notes);
         drop_faults_of_larger_clusters(root, own, nodes, registry, notes);
     }
-    if let YamlValue::Map(suite) = &mut root.value
-        && let Some(system) = suite.iter_mut().find(|entry| entry.key == "system")
-        && let YamlValue::Map(entries) = &mut system.value.value
+    if let Some(place) = root.entry("system").map(|system| system.key_place.clone())
+        && let Some(system) = entry_mut(root, &["system"])
     {
-        let key_place = system.key_place.clone();
-        entries.retain(|entry| entry.key != "nodes");
-        entries.push(MapEntry {
-            key: "nodes".to_owned(),
-            value: text(&nodes.to_string(), &key_place),
-            key_place,
-        });
+        edit::set(system, "nodes", &nodes.to_string(), &place);
     }
-}
-
-/// The value at the end of a path of keys.
-pub(crate) fn entry_mut<'n>(map: &'n mut YamlNode, path: &[&str]) -> Option<&'n mut YamlNode> {
-    let Some((key, rest)) = path.split_first() else { return Some(map) };
-    let YamlValue::Map(entries) = &mut map.value else { return None };
-    entry_mut(&mut entries.iter_mut().find(|entry| entry.key == *key)?.value, rest)
 }
 
 fn mix_mut(root: &mut YamlNode) -> Option<&mut Vec<YamlNode>> {
@@ -359,9 +352,10 @@ fn calls(
             None => return,
         },
     };
-    let Some(mut read) = tree::parse(&format!("{{ {wanted} }}"), &mut Diagnostics::default()) else { return };
-    read.move_to(place);
-    let YamlValue::Map(new) = read.value else { return };
+    let Some(YamlValue::Map(new)) = edit::parsed(&format!("{{ {wanted} }}"), place).map(|read| read.value)
+    else {
+        return;
+    };
     entries.retain(|entry| {
         CLIENTS.contains(&entry.key.as_str()) && new.iter().all(|other| other.key != entry.key)
     });
@@ -512,9 +506,4 @@ fn target_any(node: &mut YamlNode) {
         YamlValue::Scalar(word) if word.text == "isolate-leader" => "isolate".clone_into(&mut word.text),
         YamlValue::Scalar(_) | YamlValue::Null => {}
     }
-}
-
-pub(crate) fn text(text: &str, place: &SourceSpan) -> YamlNode {
-    let scalar = YamlScalar { text: text.to_owned(), style: Quoting::Plain };
-    YamlNode { place: place.clone(), value: YamlValue::Scalar(scalar) }
 }

@@ -13,9 +13,9 @@ use suite::NotTested;
 use util::exit::Failure;
 
 use super::share::Share;
-use super::sources::LoadedSuite;
 use super::{Args, stored};
 use crate::cli::kept_suites;
+use gate::LoadedSuite;
 
 /// The file in the `--out` folder that has the tally of the last gate, for `summary`. A part has its own file.
 pub(in crate::cli) const TALLY_FILE: &str = "kept-suites.json";

@@ -1,8 +1,8 @@
-# One directed scenario for each safety rule of Raft, on three nodes. `fitting.rs` turns each into an ordinary suite for one store.
+# One directed scenario for each safety rule of Raft, on three nodes. Each is fitted to one store, as an ordinary suite.
 #
 # * `N failovers` is a multiple of the store's failover time.
-# * A step with `only-if` stays if the store has all of those habits, and one with `unless` if it has none of them.
-# * A rule with `needs` is not tested on a store that lacks one of those habits.
+# * A step with `only-if` stays if the store has all of those capabilities, and one with `unless` if it has none of them.
+# * A rule with `needs` is not tested on a store that lacks one of those capabilities.
 #
 # Three techniques do the work. A voter with slow timers still votes, but does not stand, so it chooses the winner. A cut drops the
 # frames that are being delayed, so it takes a message back. And a restart leaves no old request that could decide an election.
@@ -12,7 +12,7 @@
 version: 1
 name: rules
 
-# The habits that a rule may need, each with what to say if the store lacks it.
+# The capabilities that a rule may need, each with what to say if the store lacks it.
 lacks:
   term: if the store is built on Raft, add `term` under `status` to its file, from a request and not from a command
   commit: if the store is built on Raft, add `commit` and `last-index` under `status` to its file, from a request and not from a command
@@ -30,7 +30,7 @@ lacks:
 # The sections of every scenario. A process may need seconds to start, whatever the failover time is.
 common: { attempts: 3, within: 8s 8 failovers, op-timeout: 1s 1 failover }
 
-# These steps measure the other habits. The store has those whose labels they pass.
+# These steps measure the other capabilities. The store has those whose labels they pass.
 habits:
   finish: as-is
   steps:

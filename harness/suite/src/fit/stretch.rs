@@ -8,10 +8,10 @@ use checker::params::Param;
 use events::moment::Moment;
 use nemesis::traits;
 
-use super::model::{FaultOrder, FaultPlan, FaultUse, Suite, WHEN};
+use super::Target;
+use super::dialect::STRETCHED_FAILOVERS;
+use crate::model::{FaultOrder, FaultPlan, FaultUse, Suite, WHEN};
 
-/// A fault that takes the leader out lasts at least this many failovers. One measurement is all there is, and timeouts are random.
-const MARGIN: f64 = 1.5;
 /// A run that is stretched lasts for this many of those faults. Stretching all of it would take a quarter of an hour on a slow store.
 const FAULTS_PER_RUN: f64 = 8.0;
 /// Each kind of order in its mix adds the time of this many faults.
@@ -50,7 +50,23 @@ fn length_ns(used: &FaultUse) -> Option<(u64, u64)> {
     }
 }
 
+/// Fits a suite with `stretch`, as far as the failover is known. Returns a sentence if its faults have become longer.
+pub(super) fn fit(suite: &mut Suite, failover_ns: Option<u64>, target: &Target) -> Option<String> {
+    suite.fit_workload();
+    let factor = suite.fit_to_failover(failover_ns?);
+    suite.duration_ns = target.options.duration_ns.unwrap_or(suite.duration_ns);
+    let (seconds, duration) = (failover_ns? as f64 / 1e9, units::duration_text(suite.duration_ns));
+    (factor > 1.0).then(|| {
+        format!("a failover takes {seconds:.1} s, so faults last {factor:.1} times as long, for {duration}")
+    })
+}
+
 impl Suite {
+    /// Whether its faults are stretched to the failover time, so that a run must see a new leader to pass.
+    pub fn must_change_leader(&self) -> bool {
+        self.stretch && self.system.nodes > 1 && self.faults_against_leader().next().is_some()
+    }
+
     /// The faults of its mix that take the leader out.
     pub fn faults_against_leader(&self) -> impl Iterator<Item = &FaultUse> {
         self.faults.iter().flat_map(|faults| &faults.mix).filter(|used| takes_leader_out(used))
@@ -72,7 +88,7 @@ impl Suite {
 
     /// Makes its faults long enough for a store with this failover. Returns the factor, which is 1 if they are long enough.
     pub fn fit_to_failover(&mut self, failover_ns: u64) -> f64 {
-        let needed = failover_ns as f64 * MARGIN;
+        let needed = failover_ns as f64 * STRETCHED_FAILOVERS;
         // If no fault knows the leader, any of them may hit it.
         let usual_of = |uses: &mut dyn Iterator<Item = &FaultUse>| {
             uses.filter_map(length_ns).map(|(low, high)| low.midpoint(high)).max()
@@ -104,7 +120,7 @@ impl Suite {
     }
 
     /// Gives the calls of clients and of steps more time on a store with a long failover.
-    pub(crate) fn fit_timeouts(&mut self, failover_ns: u64) {
+    pub(super) fn fit_timeouts(&mut self, failover_ns: u64) {
         let least_ns = round((failover_ns / TIMEOUT_SHARE).min(TIMEOUT_NS_MAX) as f64);
         self.workload.op_timeout_ns = self.workload.op_timeout_ns.max(least_ns);
         if let Some(script) = &mut self.script {
@@ -166,7 +182,7 @@ mod tests {
     }
 
     fn partition() -> Suite {
-        suite(include_str!("../../../suites/partition.yaml"))
+        suite(include_str!("../../../../suites/partition.yaml"))
     }
 
     #[test]
@@ -179,9 +195,9 @@ mod tests {
     #[test]
     fn only_a_fault_that_silences_the_leader_needs_a_new_one() {
         assert_eq!(
-            suite(include_str!("../../../suites/connections.yaml")).faults_against_leader().count(),
+            suite(include_str!("../../../../suites/connections.yaml")).faults_against_leader().count(),
             0
         );
-        assert_eq!(suite(include_str!("../../../suites/disk.yaml")).faults_against_leader().count(), 1);
+        assert_eq!(suite(include_str!("../../../../suites/disk.yaml")).faults_against_leader().count(), 1);
     }
 }

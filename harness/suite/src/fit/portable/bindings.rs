@@ -2,9 +2,10 @@
 
 use stores::system::NodeId;
 
-use super::{Situation, Unfit, Versions};
+use crate::NotTested;
 use crate::entries::SystemEntry;
 use crate::model::SystemUse;
+use crate::scenario::{Situation, Versions};
 
 /// The nodes of the role that the cell is about.
 pub(super) const ROLE: &str = "Role";
@@ -12,11 +13,11 @@ pub(super) const ROLE: &str = "Role";
 pub(super) const UPGRADED: &str = "Upgraded";
 
 /// The nodes of a role in a cluster of this size.
-pub(super) fn of_role(name: &str, store: &SystemEntry, size: u16) -> Result<Vec<NodeId>, Unfit> {
+pub(super) fn of_role(name: &str, store: &SystemEntry, size: u16) -> Result<Vec<NodeId>, NotTested> {
     let has_role = |node: &NodeId| store.facts.role_of(*node).is_some_and(|role| role.name == name);
     let nodes = Vec::from_iter((1..=size).map(NodeId).filter(has_role));
     if nodes.is_empty() {
-        Err(Unfit::Unsupported(format!("the store file has no role `{name}`")))
+        Err(NotTested::Unsupported { why: format!("the store file has no role `{name}`") })
     } else {
         Ok(nodes)
     }
@@ -27,9 +28,12 @@ pub(super) fn of_upgrade(
     situation: &Situation,
     store: &SystemEntry,
     system: &SystemUse,
-) -> Result<Vec<NodeId>, Unfit> {
-    let old =
-        store.old_version.as_ref().filter(|old| !system.is_own_version(old)).ok_or(Unfit::NoOldVersion)?;
+) -> Result<Vec<NodeId>, NotTested> {
+    let old = store
+        .old_version
+        .as_ref()
+        .filter(|old| !system.is_own_version(old))
+        .ok_or(NotTested::NoOldVersion)?;
     let nodes = system.nodes_with(old);
     let why = match situation.versions {
         Some(Versions::Downgrade) if store.facts.upgrade.is_one_way => {
@@ -40,7 +44,7 @@ pub(super) fn of_upgrade(
         }
         _ => return Ok(nodes),
     };
-    Err(Unfit::Unsupported(why.to_owned()))
+    Err(NotTested::unsupported(why))
 }
 
 /// The step that binds a name to these nodes.
