@@ -5,13 +5,14 @@ use stores::application::Holds;
 use stores::described::{Invariant, Load, Probe, Transport};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
+use yaml::forms::{Custom, Mode};
+use yaml::key::{Key, key, keys};
+use yaml::shape::{either, map, object, some, text};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
-use super::forms::{Command, Custom, Mode, Pointer, Template};
-use super::key::{Key, key, keys};
+use super::forms::{Command, Pointer, Template, WithPlaceholders, command};
 use super::known::{KnownNames, can_be_a_name};
 use super::requests;
-use super::shape::{command, either, map, object, some, text};
 use super::values::{entries, words};
 
 keys! {

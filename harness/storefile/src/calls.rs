@@ -8,17 +8,18 @@ use stores::described::{
 use stores::facts::CallLimits;
 use util::suggest;
 
-use super::forms::{Command, Count, Custom, Flag, Port, Size, Time};
+use super::forms::{Command, Port, Size, Time, WithPlaceholders};
 use super::function_docs::FUNCTION_DOCS;
-use super::key::{Key, KeyDoc, key, keys};
 use super::rows::{self, Row};
-use super::shape::{map, object, some, text, words};
 use super::steps::{steps, steps_shape};
 use super::values::{environment, port};
 use super::{KnownNames, requests, sql};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
+use yaml::forms::{Count, Custom, Flag};
+use yaml::key::{Key, KeyDoc, key, keys};
 use yaml::scalars;
+use yaml::shape::{map, object, some, text, words};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 use yaml::words::malformed;
 
@@ -73,7 +74,7 @@ keys! {
     const RATE: Key<Custom> = key("rate", Custom(text));
 
     /// The most clients.
-    const CLIENTS: Key<Count> = key("clients", Count(1000));
+    const CLIENTS: Key<Count> = key("clients", Count(1, 1000));
 
     /// How long your client program may take to start. The default is 10 s.
     const START: Key<Time> = key("start", Time);

@@ -6,12 +6,12 @@
 use stores::search::HuntVariations;
 use yaml::diagnostics::Diagnostics;
 use yaml::fields::{Fields, items};
+use yaml::forms::{Custom, Mode};
+use yaml::key::{Key, key, keys};
+use yaml::shape::{some, text};
 use yaml::tree::MapEntry;
 
-use super::forms::{Custom, Mode};
-use super::key::{Key, key, keys};
 use super::roles::{self, RoleKeys};
-use super::shape::{some, text};
 
 keys! {
     /// The keys of `hunt`.

@@ -4,7 +4,7 @@
 //! a description that was read is known, so that no run begins with `{peeers}` in a command. What only looks suspicious gets a
 //! warning, and the file is read. Deliberately absent: what the parts of a description do; see the crate `stores`.
 //!
-//! Each key is declared once, in the file that reads it. See `key.rs`.
+//! Each key is declared once, in the file that reads it. See [`yaml::key`].
 
 #![forbid(unsafe_code)]
 
@@ -14,7 +14,6 @@ pub mod etcd;
 mod forms;
 mod function_docs;
 mod hunt;
-mod key;
 mod known;
 mod logs;
 mod names;
@@ -27,7 +26,6 @@ mod request_ids;
 mod requests;
 mod roles;
 mod rows;
-mod shape;
 mod shell_syntax;
 pub mod shipped;
 mod sql;
@@ -50,7 +48,7 @@ pub use reference::reference;
 pub use roles::NODES_MAX;
 pub use store::store_schema;
 use stores::described::Description;
-pub use upgrade::read_version;
+pub use upgrade::{read_version, version_shape};
 use yaml::diagnostics::{Diagnostic, Diagnostics, Problems, SourceSpan};
 use yaml::{characters, encoding, tree};
 

@@ -8,12 +8,12 @@ use util::suggest;
 use vocabulary::event::EventKinds;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
+use yaml::forms::Custom;
+use yaml::key::{Key, KeyDoc, key, keys};
+use yaml::shape::{either, object, some, text, words};
 use yaml::tree::{YamlNode, YamlValue};
 use yaml::words::word;
 
-use super::forms::Custom;
-use super::key::{Key, KeyDoc, key, keys};
-use super::shape::{either, object, some, text, words};
 use super::values::{below_data, entries};
 
 keys! {

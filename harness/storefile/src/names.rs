@@ -4,14 +4,15 @@ use stores::described::{FUNCTIONS, MemberList, MemberScope, StoreSetting, placeh
 use stores::environment;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
+use yaml::forms::Custom;
+use yaml::key::{Key, key, keys};
+use yaml::shape::{self, either, map, object};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 use yaml::words::word;
 
-use super::forms::{Custom, Template};
-use super::key::{Key, key, keys};
+use super::forms::{Template, text_or_default};
 use super::known::{KnownNames, can_be_a_name};
 use super::roles::RoleKeys;
-use super::shape::{self, either, map, object};
 use super::{OF_NODES, versions};
 
 /// The placeholders that the text for one member of a list may contain.
@@ -119,7 +120,7 @@ fn each_member(fields: &mut Fields<'_>, known: &KnownNames, out: &mut Diagnostic
         known.check(text, &entry.value.place, out);
         Some(text.clone())
     });
-    MEMBERS.or_default(each)
+    text_or_default(MEMBERS, each)
 }
 
 /// The lists of a node: `{members}`, `{others}` and `{first}` of its own role, `{ROLE-members}` and `{ROLE-first}`, and those of `lists`.
@@ -198,7 +199,7 @@ pub(crate) fn lists(
             Some(role) => (MemberScope::Members, role),
         };
         lists.retain(|known| known.name != entry.key);
-        lists.push(list(&entry.key, of, &EACH.or_default(each), &BETWEEN.or_default(between)));
+        lists.push(list(&entry.key, of, &text_or_default(EACH, each), &text_or_default(BETWEEN, between)));
     }
     lists
 }

@@ -8,14 +8,15 @@ use stores::described::{
 };
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, scalar};
+use yaml::forms::{Custom, Flag, Mode};
+use yaml::key::{Key, KeyDoc, key, keys};
+use yaml::shape::{self, either, map, object, some, text, texts};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
 use super::calls::Shared;
-use super::forms::{Command, Custom, Flag, Mode, Template};
-use super::key::{Key, KeyDoc, key, keys};
+use super::forms::{Command, Template, WithPlaceholders, command};
 use super::known::{KnownNames, can_be_a_name};
 use super::roles::RoleKeys;
-use super::shape::{self, command, either, map, object, some, text, texts};
 use super::values::{entries, environment, words};
 use super::{OF_NODES, application, logs, names, operator, repair, requests, stop, storage};
 

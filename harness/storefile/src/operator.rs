@@ -8,14 +8,15 @@ use stores::described::{
 };
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items};
+use yaml::forms::{Choice, Custom, Flag, Mode};
+use yaml::key::{Key, KeyDoc, key, keys};
+use yaml::shape::{either, object, text};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
-use super::forms::{Choice, Custom, Flag, Mode, Pointer, Template, Time};
-use super::key::{Key, KeyDoc, key, keys};
+use super::forms::{Pointer, Template, Time, WithPlaceholders, time_or_default};
 use super::known::{KnownNames, can_be_a_name};
 use super::requests::{self, request};
 use super::rows::Row;
-use super::shape::{either, object, text};
 use super::steps::{Purpose, step, step_in, step_keys, steps_shape};
 use super::values::{entries, template};
 
@@ -339,7 +340,7 @@ pub(crate) fn action(
     let with_taken = steps.as_ref().map_or(known, |(_, known)| known);
     let done =
         DONE.take(&mut fields).and_then(|entry| requests::probe(&entry.value, "done", with_taken, out));
-    let within_ns = WITHIN.read_or_default(&mut fields, out);
+    let within_ns = time_or_default(WITHIN, &mut fields, out);
     let mut target = "any";
     let mut undo = None;
     let mut returns_with_data = None;

@@ -1,8 +1,8 @@
 //! The reference of all keys of a store file, as Markdown: `docs/reference/store-keys.md`.
 
 use stores::described::placeholders;
+use yaml::key::KeyDoc;
 
-use super::key::KeyDoc;
 use super::{
     application, calls, hunt, logs, names, node, operator, repair, requests, roles, sql, steps, stop,
     storage, store, upgrade,

@@ -4,15 +4,16 @@ use stores::described::{Action, Description, NodeRepair, RepairProcedure, Transp
 use stores::repair::{NodeRepairCause, RepairCause};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
+use yaml::forms::{Choice, Custom};
+use yaml::key::{Key, key, keys};
+use yaml::shape::{self, either, map, object, some};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
-use super::forms::{Choice, Custom, Pointer};
-use super::key::{Key, key, keys};
+use super::forms::{Pointer, WithPlaceholders, command};
 use super::known::KnownNames;
 use super::operator::{WITHIN, action, refuse_call_without_program, refuse_keys_of_faults};
 use super::requests::{request, request_keys};
 use super::rows::Row;
-use super::shape::{self, command, either, map, object, some};
 use super::values::words;
 
 /// How long a repair may take if its file does not say.

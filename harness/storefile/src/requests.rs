@@ -3,13 +3,14 @@
 use serde_json::Value;
 use stores::described::{Probe, RequestTemplate, Transport};
 
-use super::forms::{Command, Custom, Flag, Pointer, Port, Template, Text};
-use super::key::{Key, KeyDoc, key, keys};
-use super::shape::{map, object, text};
+use super::forms::{Command, Pointer, Port, Template, WithPlaceholders};
 use super::values::{pairs, pointer, split, words};
 use super::{KnownNames, unused_keys};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, scalar};
+use yaml::forms::{Custom, Flag, TEXT, Text};
+use yaml::key::{Key, KeyDoc, key, keys};
+use yaml::shape::{map, object, text};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
 /// The methods of HTTP, as keys.
@@ -39,7 +40,7 @@ keys! {
     const RUN: Key<Command> = key("run", Command);
 
     /// A function of your client program. Only actions can use it.
-    const CALL: Key<Text> = key("call", Text);
+    const CALL: Key<Text> = key("call", TEXT);
 
     /// Another port than that of the clients.
     const PORT: Key<Port> = key("port", Port);

@@ -6,10 +6,11 @@ use stores::described::NodeRole;
 use util::suggest;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
+use yaml::forms::Count;
+use yaml::key::{Key, key, keys};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
-use super::forms::{Count, Port};
-use super::key::{Key, key, keys};
+use super::forms::Port;
 use super::known::can_be_a_name;
 use super::node;
 use super::values::{count, entries};
@@ -22,7 +23,7 @@ keys! {
     pub(crate) fn role_keys;
 
     /// How many nodes have this role. The last role gets the rest.
-    const NODES: Key<Count> = key("nodes", Count(NODES_MAX));
+    const NODES: Key<Count> = key("nodes", Count(1, NODES_MAX));
 
     /// The port for its requests. A role that clients call has their port by default.
     const PORT: Key<Port> = key("port", Port);

@@ -9,11 +9,11 @@ use stores::described::sql::statements::NO_ROWS;
 use stores::described::{Transport, placeholders};
 
 use super::KnownNames;
-use super::forms::Custom;
-use super::key::{Key, key, keys};
-use super::shape::{either, some, text, texts};
 use yaml::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use yaml::fields::{Fields, items, scalar};
+use yaml::forms::Custom;
+use yaml::key::{Key, key, keys};
+use yaml::shape::{either, some, text, texts};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
 /// The names of the response matchers, in the order in which an answer is compared with them.

@@ -11,13 +11,13 @@ use stores::described::{CallTemplate, Probe, RequestTemplate, StoreSetting, Tran
 use stores::isolation::{Dialect, Level, Reads};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
+use yaml::forms::Custom;
+use yaml::key::{Key, key, keys};
+use yaml::shape::{some, text};
 use yaml::tree::{MapEntry, YamlNode};
 
-use super::forms::Custom;
-use super::key::{Key, key, keys};
 use super::known::KnownNames;
 use super::promises::word_or_setting;
-use super::shape::{some, text};
 
 const EXAMPLE: &str = "write it as `postgresql://USER:PASSWORD@{address}:5432/DATABASE`, or with `mysql://`. The password is optional";
 

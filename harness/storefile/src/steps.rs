@@ -5,14 +5,15 @@ use stores::described::steps::is_queued;
 use stores::described::{CallStep, Paging, RequestTemplate, Transport, placeholders};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
+use yaml::forms::{Choice, Custom, Flag};
+use yaml::key::{Key, KeyDoc, key, keys};
+use yaml::shape::{either, map, object, some, text};
 use yaml::tree::{YamlNode, YamlValue};
 
-use super::forms::{Choice, Custom, Flag, Pointer, Template};
-use super::key::{Key, KeyDoc, key, keys};
+use super::forms::{Pointer, Template, WithPlaceholders};
 use super::known::{KnownNames, can_be_a_name};
 use super::requests::{self, request};
 use super::rows::{self, Row};
-use super::shape::{either, map, object, some, text};
 use super::unused_keys;
 use super::values::{pairs, pointer};
 

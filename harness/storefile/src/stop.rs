@@ -6,14 +6,14 @@ use stores::stop::{Recipients, StopSignal};
 use util::signals::stop_signal_named;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, scalar};
+use yaml::forms::{Custom, Mode};
+use yaml::key::{Key, key, keys};
+use yaml::shape::{either, object, text};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
-use super::forms::{Custom, Mode};
-use super::key::{Key, key, keys};
 use super::known::KnownNames;
 use super::operator::{self, WITHIN};
 use super::rows::Row;
-use super::shape::{either, object, text};
 
 /// How long a command may take if its file does not say. It may wait until the server has exited.
 const WITHIN_NS: u64 = 30_000_000_000;

@@ -6,12 +6,12 @@ use serde_json::Value;
 use stores::storage::{FileKind, Storage};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
+use yaml::forms::Custom;
+use yaml::key::{Key, key, keys};
+use yaml::shape::{either, some, text, texts};
 use yaml::tree::{YamlNode, YamlValue};
 
-use super::forms::Custom;
-use super::key::{Key, key, keys};
 use super::known::KnownNames;
-use super::shape::{either, some, text, texts};
 use super::values::{below_data, template};
 
 /// The placeholders with which a pattern of `not-data` may begin.

@@ -3,19 +3,20 @@
 use std::path::Path;
 
 use checker::transactions::Isolation;
-use serde_json::{Value, json};
+use serde_json::Value;
 use stores::described::maelstrom::{Exercise, FirstNode};
 use stores::described::{Description, Keeps, NodeRole, RequestTemplate, StatusField, TLS_FILES, Transport};
 use stores::facts::Crashes;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, scalar};
+use yaml::forms::{Choice, Custom, Flag, Mode, TEXT, Text};
+use yaml::key::{Key, key, keys};
+use yaml::shape::{either, map, object, some, text, texts, words};
 use yaml::tree::YamlNode;
 use yaml::words::{DIRECTORY_NAMES, names_a_directory};
 
-use super::forms::{Choice, Command, Custom, Delay, Flag, Mode, Size, Text, Time};
-use super::key::{Key, key, keys};
+use super::forms::{Command, Delay, Size, Time, WithPlaceholders, time_or_default};
 use super::known::KnownNames;
-use super::shape::{either, map, object, some, text, texts, words};
 use super::{calls, hunt, logs, names, node, promises, requests, roles, sql, storage, upgrade};
 
 /// How long the nodes of a Maelstrom program get to agree, as in Maelstrom, and to accept writes again.
@@ -27,16 +28,16 @@ keys! {
     pub(crate) fn store_keys;
 
     /// The name of the store in reports.
-    const NAME: Key<Text> = key("name", Text);
+    const NAME: Key<Text> = key("name", TEXT).required("name: my-kv");
 
     /// With `true`, commands in this folder test this store unless they name another.
     const DEFAULT: Key<Flag> = key("default", Flag);
 
     /// One sentence about the store.
-    const ABOUT: Key<Text> = key("about", Text);
+    const ABOUT: Key<Text> = key("about", TEXT);
 
     /// The installation command, which is shown if the store is missing.
-    const INSTALL: Key<Text> = key("install", Text);
+    const INSTALL: Key<Text> = key("install", TEXT);
 
     /// A command that prints the version within 30 s. If it fails, the store counts as missing.
     const VERSION: Key<Command> = key("version", Command);
@@ -133,7 +134,6 @@ pub fn store_schema() -> Value {
     let mut schema = object([store_keys(), node::node_keys()]);
     schema["$schema"] = "https://json-schema.org/draft/2020-12/schema".into();
     schema["title"] = "raftcheck store".into();
-    schema["required"] = json!([NAME.name]);
     schema
 }
 
@@ -144,7 +144,7 @@ pub(crate) fn read(
     out: &mut Diagnostics,
 ) -> Option<Description> {
     let mut fields = Fields::new(root, "the store file", out)?;
-    let name = NAME.require(&mut fields, "name: my-kv", out).and_then(|entry| name(&entry.value, out));
+    let name = NAME.entry(&mut fields, out).and_then(|entry| name(&entry.value, out));
     let settings = names::settings(SETTINGS.take(&mut fields), out);
     let chosen = nothing.and(settings.iter().map(|setting| setting.name.as_str()));
     let mut store = Description {
@@ -285,11 +285,11 @@ fn read_promises(fields: &mut Fields<'_>, store: &mut Description, out: &mut Dia
     let crashes = CRASHES.read(fields, out);
     (store.crash_is_violation, store.crash_is_note) =
         (crashes == Crashes::Violation, crashes == Crashes::Note);
-    store.recovery_ns = RECOVERY.read_or_default(fields, out);
-    store.startup_ns = STARTUP.read_or_default(fields, out);
-    store.start_interval_ns = START_INTERVAL.read(fields, out);
-    store.failover_ns = FAILOVER.read_or_default(fields, out);
-    store.catch_up_ns = CATCH_UP.read_or_default(fields, out);
+    store.recovery_ns = time_or_default(RECOVERY, fields, out);
+    store.startup_ns = time_or_default(STARTUP, fields, out);
+    store.start_interval_ns = START_INTERVAL.read(fields, out).unwrap_or(0);
+    store.failover_ns = time_or_default(FAILOVER, fields, out);
+    store.catch_up_ns = time_or_default(CATCH_UP, fields, out);
     store.converges_ns = CONVERGES.read(fields, out);
     if let Some(exercise) = store.maelstrom {
         if store.recovery_ns == 0 {

@@ -1,14 +1,14 @@
 //! Other versions of a store: `upgrade:` of a store file, and the entries of `programs:` in a suite.
 
+use serde_json::Value;
 use stores::described::Description;
 use stores::version::{Upgrade, Version};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, scalar};
+use yaml::forms::{Custom, Flag, TEXT, Text};
+use yaml::key::{Key, key, keys};
+use yaml::shape::{described, either, map, object, text};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
-
-use super::forms::{Custom, Flag, Text};
-use super::key::{Key, key, keys};
-use super::shape::{either, map, text};
 
 keys! {
     /// The keys of `upgrade`.
@@ -18,10 +18,33 @@ keys! {
     const FROM: Key<Custom> = key("from", Custom(|| either(text(), map(text()))));
 
     /// The only role to upgrade. By default, all roles whose command depends on the version are upgraded.
-    const ROLE: Key<Text> = key("role", Text);
+    const ROLE: Key<Text> = key("role", TEXT);
 
     /// With `false`, no downgrade is tested.
     const DOWNGRADE: Key<Flag> = key("downgrade", Flag);
+}
+
+keys! {
+    /// The keys of an entry of `programs` in a suite.
+    fn version_keys;
+
+    /// The settings in which this version differs.
+    const SETTINGS: Key<Custom> = key("settings", Custom(|| map(text())));
+
+    /// The path of its program.
+    const PATH: Key<Custom> = key("path", Custom(text));
+
+    /// The only role that runs it.
+    const VERSION_ROLE: Key<Text> = ROLE;
+
+    /// The command that gets the program.
+    const GET: Key<Text> = key("get", TEXT);
+}
+
+/// The schema of what [`read_version`] reads.
+pub fn version_shape() -> Value {
+    let about = "The settings or the program in which a version differs, with the command that gets it.";
+    either(text(), described(about, object([version_keys()])))
 }
 
 /// `store` has all other keys of the file.
@@ -54,13 +77,14 @@ pub fn read_version(entry: &MapEntry, out: &mut Diagnostics) -> Option<Version> 
     let before = out.len();
     let owner = format!("the program `{}`", entry.key);
     let mut fields = Fields::new(&entry.value, owner, out)?.at(entry.key_place.clone());
-    let settings = fields.take("settings").and_then(|entry| settings(&entry.value, out)).unwrap_or_default();
+    let settings =
+        SETTINGS.take(&mut fields).and_then(|entry| settings(&entry.value, out)).unwrap_or_default();
     let given = match settings.is_empty() {
-        true => fields.require("path", "path: builds/store-1.0", out),
-        false => fields.take("path"),
+        true => PATH.require(&mut fields, "path: builds/store-1.0", out),
+        false => PATH.take(&mut fields),
     };
     let path = given.and_then(|entry| path(&entry.value, out));
-    let [role, get] = ["role", "get"].map(|name| key(name, Text).read(&mut fields, out));
+    let [role, get] = [VERSION_ROLE, GET].map(|key| key.read(&mut fields, out));
     fields.finish(out);
     (out.len() == before).then_some(Version { path, settings, role, get })
 }

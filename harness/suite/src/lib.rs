@@ -10,6 +10,7 @@
 mod audit;
 mod bundled;
 mod claim;
+mod conditions;
 mod decode;
 mod entries;
 mod etcd;
@@ -22,6 +23,7 @@ mod not_tested;
 mod programs;
 mod question;
 mod registries;
+mod rule_keys;
 pub mod scenario;
 mod schema;
 mod settings;

@@ -34,6 +34,9 @@ pub(super) struct LocatedSettings {
 pub(super) const SELECTORS: [&str; 7] =
     ["leader", "follower", "any", "majority", "minority", "all", "healed"];
 
+/// The highest weight in a map of weights.
+pub(super) const WEIGHT_MAX: u64 = 1_000_000;
+
 /// Reads these settings from the fields; `None` if one of them is wrong or missing.
 pub(super) fn read(
     settings: &'static [Setting],
@@ -166,7 +169,7 @@ fn weights(node: &YamlNode, words: &[&'static str], name: &str, out: &mut Diagno
             let help = format!("it takes {}", suggest::one_of(words));
             out.push(Diagnostic::new(entry.key_place.clone(), message).label(label).help(help));
         }
-        let kind = SettingType::Count { min: 0, max: 1_000_000 };
+        let kind = SettingType::Count { min: 0, max: WEIGHT_MAX };
         if let Some(Param::Count(weight)) = single(&entry.value, kind, &entry.key, &Scope::default(), out) {
             read.insert(entry.key.clone(), weight);
         }
@@ -276,8 +279,7 @@ pub(super) fn describe(kind: SettingType) -> String {
     match kind {
         SettingType::Duration => "a duration such as `250ms`".to_owned(),
         SettingType::DurationRange => "a duration or a range such as `2s..8s`".to_owned(),
-        SettingType::Count { min, max: u64::MAX } => format!("a whole number from {min}"),
-        SettingType::Count { min, max } => format!("a whole number from {min} to {max}"),
+        SettingType::Count { min, max } => scalars::whole_number(min, max),
         SettingType::Bytes { min, max } => {
             format!("a size from {} to {}, such as `64MiB`", units::bytes_text(min), units::bytes_text(max))
         }

@@ -1,7 +1,7 @@
 //! The keys of one map, taken one by one; what nobody takes is an error.
 //!
 //! Invariant: a key that is read is also in the list of what is allowed, because both are the same call. Deliberately
-//! absent: values of any type; see `settings.rs`.
+//! absent: values of any type; see `forms.rs`.
 
 use util::suggest;
 

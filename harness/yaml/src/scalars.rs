@@ -77,12 +77,17 @@ pub fn size(text: &str, min: u64, max: u64) -> Read<u64> {
     )))
 }
 
+/// The whole numbers within bounds, as a noun phrase.
+pub fn whole_number(min: u64, max: u64) -> String {
+    match max {
+        u64::MAX => format!("a whole number from {min}"),
+        _ => format!("a whole number from {min} to {max}"),
+    }
+}
+
 /// A whole number within bounds.
 pub fn count(text: &str, min: u64, max: u64) -> Read<u64> {
-    let expected = match max {
-        u64::MAX => format!("expected a whole number from {min}"),
-        _ => format!("expected a whole number from {min} to {max}"),
-    };
+    let expected = format!("expected {}", whole_number(min, max));
     let compact = text.replace(['_', ',', ' '], "");
     match text.parse::<u64>() {
         Ok(number) if (min..=max).contains(&number) && !text.starts_with('+') => Ok(number),

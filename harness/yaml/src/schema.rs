@@ -54,7 +54,7 @@ impl Sharing {
 }
 
 /// The schemas directly within a schema.
-fn parts(schema: &mut Value) -> Vec<&mut Value> {
+pub fn parts(schema: &mut Value) -> Vec<&mut Value> {
     let mut parts = Vec::new();
     for (keyword, value) in schema.as_object_mut().into_iter().flatten() {
         match (keyword.as_str(), value) {

@@ -1,10 +1,11 @@
 //! `audit:` whether every replica is read at the end.
 
+use super::AUDIT;
 use super::faults::FaultsSection;
 use super::steps::HasSteps;
 use super::system::SystemSection;
 use super::workload::WorkloadSection;
-use crate::audit::{AUDIT, AuditUse, SETTINGS, WORKLOADS_WITH_PLAIN_KEYS};
+use crate::audit::{AuditUse, SETTINGS, WORKLOADS_WITH_PLAIN_KEYS};
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::fields::Fields;
 use crate::model::FaultPlan;
@@ -24,7 +25,7 @@ pub(super) fn read(
     if let Some(step) = faults.value.iter().flatten().flat_map(FaultPlan::writes).next() {
         super::writes::demand_audit(root, step, out);
     }
-    let entry = suite.take(AUDIT)?;
+    let entry = AUDIT.take(suite)?;
     let place = &entry.key_place;
     let mut fields = match entry.value.value {
         YamlValue::Null => Fields::none("`audit`", place.clone()),

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use super::matrix::entry;
+use super::{PROCEDURES, STEPS};
 use crate::tree::{MapEntry, YamlNode, YamlValue};
 
 /// Removes, from every root, the procedures that only other roots call.
@@ -29,7 +29,7 @@ pub(crate) fn drop_uncalled(root: &mut YamlNode) {
 
 fn procedures(root: &mut YamlNode) -> Option<&mut Vec<MapEntry>> {
     let YamlValue::Map(entries) = &mut root.value else { return None };
-    let found = entries.iter_mut().find(|entry| entry.key == "procedures")?;
+    let found = entries.iter_mut().find(|entry| entry.key == PROCEDURES.name)?;
     match &mut found.value.value {
         YamlValue::Map(procedures) => Some(procedures),
         _ => None,
@@ -40,11 +40,11 @@ fn procedures(root: &mut YamlNode) -> Option<&mut Vec<MapEntry>> {
 fn called(root: &YamlNode) -> BTreeSet<String> {
     let mut found = BTreeSet::new();
     let mut open = Vec::new();
-    if let Some(steps) = entry(root, "steps") {
+    if let Some(steps) = STEPS.of(root) {
         calls(&steps.value, &mut open);
     }
     while let Some(name) = open.pop() {
-        let body = entry(root, "procedures").and_then(|procedures| entry(&procedures.value, &name));
+        let body = PROCEDURES.of(root).and_then(|procedures| procedures.value.entry(&name));
         if found.insert(name)
             && let Some(body) = body
         {

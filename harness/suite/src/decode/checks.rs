@@ -6,15 +6,19 @@ use checker::transactions::{Anomaly, Isolation};
 use nemesis::faults::RESTORE_BACKUP;
 use nemesis::traits::ACTION;
 use script::model::{Finish, Script};
+use serde_json::Value;
 use stores::action::RESTORE;
 use stores::facts::Consistency;
 use stores::isolation::{Reads, TransactionOptions};
 use stores::system::StoreFacts;
+use yaml::key::{Key, key, keys};
+use yaml::shape::{any_of, described, one_or_more};
 
+use super::forms::{TIME, Time};
 use super::steps::HasSteps;
 use super::system::SystemSection;
 use super::workload::WorkloadSection;
-use super::{named, unknown};
+use super::{CHECKS, WORKLOAD, named, shapes, unknown};
 use crate::diagnostics::{Diagnostic, Diagnostics, StoreLack};
 use crate::entries::{CheckEntry, EvidenceSource, Registry, WorkloadEntry};
 use crate::fields::{Fields, items};
@@ -22,8 +26,18 @@ use crate::model::{CheckUse, Expect, FaultPlan, FaultUse, Suite};
 use crate::settings::{self, LocatedSettings, Scope};
 use crate::tree::{YamlNode, YamlValue};
 
-/// The most time of a check where the suite says nothing. Every check has this setting.
-pub(crate) const TIMEOUT: &str = "60s";
+keys! {
+    /// The keys that each check has beside its settings.
+    fn check_keys;
+
+    /// The most time that its judgement may take.
+    const TIMEOUT: Key<Time> = key("timeout", TIME).or("60s");
+}
+
+pub(super) fn shape(registry: &Registry) -> Value {
+    let checks = registry.checks.iter().flat_map(|check| shapes::named(&check.entry, check_keys()));
+    one_or_more(described("A check.", any_of(checks)))
+}
 
 /// The time that replicas get to agree if a suite names `converges`, and the store file does not.
 const DEFAULT_CONVERGENCE_NS: u64 = 2_000_000_000;
@@ -128,7 +142,7 @@ pub(super) fn read(
     };
     let workloads =
         Vec::from_iter(workload.into_iter().chain(also.clone()).filter(|_| scripted == HasSteps::No));
-    let Some(entry) = suite.take("checks") else {
+    let Some(entry) = CHECKS.take(suite) else {
         if is_eventual && fits(names::LINEARIZABLE) {
             let message = "this store is eventually consistent (`converges`), and the checks of this workload ask for more";
             out.push(Diagnostic::new(suite.place().clone(), message).help(
@@ -193,7 +207,7 @@ pub(super) fn refuse_across_restore(root: &YamlNode, suite: &Suite, out: &mut Di
     if !used.any(restores) || suite.system.facts().restore.is_none() {
         return;
     }
-    let place = root.entry("workload").map_or(&root.place, |entry| &entry.key_place);
+    let place = WORKLOAD.of(root).map_or(&root.place, |entry| &entry.key_place);
     for kind in suite.workload.kinds().filter_map(workloads::find) {
         let workloads::AfterRestore::Invalid(why) = kind.after_restore else { continue };
         let why =
@@ -227,7 +241,7 @@ pub(super) fn refuse_misfits(
     if script.grants_leases()
         && !workload.is_some_and(|workload| workload.checks.contains(&names::LEASE_EXPIRY))
     {
-        let place = root.entry("workload").map_or(&root.place, |entry| &entry.key_place);
+        let place = WORKLOAD.of(root).map_or(&root.place, |entry| &entry.key_place);
         out.push(
             Diagnostic::new(place.clone(), "the step `grant-lease` needs the workload `lease`")
                 .help("write a suite with `workload: { kind: lease }`"),
@@ -256,7 +270,7 @@ pub(super) fn refuse_misfits(
 
 fn refuse(root: &YamlNode, misfit: &Misfit<'_>, judges: &dyn Fn(&str) -> bool, out: &mut Diagnostics) {
     let help = misfit.help;
-    let Some(entry) = super::matrix::entry(root, "checks") else {
+    let Some(entry) = CHECKS.of(root) else {
         let message = format!("{}, so that not every check fits", misfit.does);
         out.push(Diagnostic::new(root.place.clone(), message).label("name the `checks`").help(help));
         return;
@@ -278,7 +292,7 @@ pub(super) fn warn_of_undecided(
     registry: &Registry,
     out: &mut Diagnostics,
 ) {
-    let (Some(entry), Finish::AsIs) = (super::matrix::entry(root, "checks"), script.finish) else { return };
+    let (Some(entry), Finish::AsIs) = (CHECKS.of(root), script.finish) else { return };
     for item in items(&entry.value) {
         let Some(name) = name_of(item) else { continue };
         let needs_reads =
@@ -334,7 +348,7 @@ fn all_that_fit(
         let mut fields = Fields::none(format!("`{}`", check.entry.name), place);
         let mut settings = settings::read(check.entry.settings, &mut fields, &Scope::default(), out)?.params;
         settings.0.extend(promised(&facts, nodes, options, check.entry.name));
-        let timeout_ns = super::known(TIMEOUT);
+        let timeout_ns = TIMEOUT.default_in(&fields)?.ns;
         checks.push(CheckUse { check: check.entry.name.to_owned(), named: false, timeout_ns, settings });
     }
     Some(checks)
@@ -400,7 +414,7 @@ fn check(
         out.push(Diagnostic::new(named.place.clone(), message).label("remove this check"));
     }
     let mut fields = named.fields(out)?;
-    let timeout = super::time(&mut fields, "timeout", Some(TIMEOUT), out);
+    let timeout = TIMEOUT.read_or_default(&mut fields, out);
     let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
     fields.finish(out);
     let LocatedSettings { mut params, places } = read?;

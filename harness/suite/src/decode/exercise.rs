@@ -2,10 +2,9 @@
 //!
 //! Invariant: what the suite says itself stays as it is.
 
-use super::Timed;
-use super::matrix::entry;
 use super::system::SystemSection;
-use super::workload::WorkloadSection;
+use super::workload::{OP_TIMEOUT, WorkloadSection};
+use super::{Timed, WORKLOAD};
 use crate::tree::YamlNode;
 
 /// Lets clients wait as long as those of Maelstrom, unless the suite has an `op-timeout`. No call outlasts `quiesce`.
@@ -16,7 +15,7 @@ pub(super) fn wait_as_maelstrom(
     workload: &mut WorkloadSection<'_>,
 ) {
     let Some(exercise) = system.entry.and_then(|system| system.facts.exercise) else { return };
-    let is_default = entry(root, "workload").is_some_and(|given| entry(&given.value, "op-timeout").is_none());
+    let is_default = WORKLOAD.of(root).is_some_and(|given| OP_TIMEOUT.of(&given.value).is_none());
     if let (true, Some(used), Some(quiesce)) = (is_default, &mut workload.value, quiesce) {
         used.op_timeout_ns = quiesce.ns.min(exercise.op_timeout().as_nanos() as u64).max(used.op_timeout_ns);
     }

@@ -3,10 +3,15 @@
 use std::collections::BTreeSet;
 
 use events::EventKinds;
+use serde_json::{Value, json};
 use util::suggest;
+use yaml::forms::{Choice, Count, Custom};
+use yaml::key::{Derived, Key, Read, key, keys};
+use yaml::shape::{any_of, described, object, one_or_more, pattern, text, words};
 
+use super::forms::Time;
 use super::system::SystemSection;
-use super::{checks, unknown};
+use super::{EXPECT, Section, checks, shapes, unknown};
 use crate::audit::AuditUse;
 use crate::claim::{
     Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, ProgressKind, RunSection, When,
@@ -15,12 +20,106 @@ use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::entries::Registry;
 use crate::fields::{Fields, items, scalar};
 use crate::model::{CheckUse, Expect};
-use crate::scalars;
-use crate::settings::{self, malformed};
+use crate::settings;
 use crate::tree::{MapEntry, YamlNode, YamlValue};
 
 /// The most that a measure can be said to be worse.
 const FACTOR_MAX: f64 = 1e6;
+
+/// The word for no violation, and no further claim.
+pub(super) const SAFE: &str = "safe";
+
+const BOUND: Time = Time::above_zero("2s", "a bound is above 0");
+
+keys! {
+    fn violation_keys(registry: &Registry);
+
+    /// At least one of these is violated, and no other check.
+    const VIOLATES: Section =
+        key("violates", Derived(|registry| one_or_more(words(&[checks::names(registry), vec![crate::AUDIT]].concat()))));
+}
+
+keys! {
+    fn claim_keys(registry: &Registry);
+
+    /// Progress is never missing for longer than this.
+    const LIVE: Key<Custom> = key("live", Custom(|| object([live_keys(), progress_keys(), part_keys()])));
+    /// Progress is missing for at least this.
+    const STALLS: Key<Custom> = key("stalls", Custom(|| object([stall_keys(), progress_keys(), part_keys()])));
+    /// A measure is worse, or no worse, than in another cell.
+    const DEGRADES: Section = key("degrades", Derived(|registry| object([comparison_keys(registry)])));
+    /// Events that happen, or never do.
+    const BEHAVIOUR: Key<Custom> =
+        key("behaviour", Custom(|| one_or_more(described("An event of the nodes.", object([event_keys(), part_keys()])))));
+}
+
+keys! {
+    fn live_keys;
+
+    /// The longest time without progress.
+    const WITHIN: Key<Time> = key("within", BOUND).required("within: 2s");
+}
+
+keys! {
+    fn stall_keys;
+
+    /// The shortest time without progress.
+    const FOR: Key<Time> = key("for", BOUND).required("for: 2s");
+}
+
+keys! {
+    fn progress_keys;
+
+    /// The calls that count as progress.
+    const OF: Key<Choice<ProgressKind>> = key("of", Choice(&ProgressKind::ALL)).or("writes");
+}
+
+keys! {
+    fn part_keys;
+
+    /// Looks only behind the step with this label.
+    const AFTER: Key<Custom> = key("after", Custom(text));
+    /// Looks only before the step with this label.
+    const UNTIL: Key<Custom> = key("until", Custom(text));
+}
+
+keys! {
+    fn comparison_keys(registry: &Registry);
+
+    /// What is compared.
+    const MEASURE: Section =
+        key("measure", Derived(|registry| json!({ "enum": aggregates(registry) }))).required("measure: latency.p99");
+    /// Of this node, where the measure is one of nodes.
+    const OF_NODE: Key<Custom> = NODE;
+    /// The measure must be worse by at least this factor.
+    const AT_LEAST: Key<Custom> = key("at-least", Custom(|| pattern(r"^[0-9]+(\.[0-9]+)?x$")));
+    /// The measure may be worse by at most this factor.
+    const AT_MOST: Key<Custom> = key("at-most", AT_LEAST.form);
+    /// The cell that it is compared with.
+    const CONTROL: Key<Custom> = key("control", Custom(text)).required("control: the-other-cell");
+}
+
+keys! {
+    fn event_keys;
+
+    /// This happens.
+    const OCCURS: Key<Choice<ClaimedEvent>> = key("occurs", Choice(&ClaimedEvent::ALL));
+    /// This does not happen.
+    const NEVER: Key<Choice<ClaimedEvent>> = key("never", OCCURS.form);
+    /// On this node.
+    const NODE: Key<Custom> = key("node", Custom(shapes::node));
+    /// In this term.
+    const TERM: Key<Count> = key("term", Count(0, u64::MAX));
+}
+
+pub(super) fn shape(registry: &Registry) -> Value {
+    let violation = violation_keys(registry).into_iter().map(|key| key.required_if(true));
+    any_of([
+        json!({ "const": SAFE }),
+        described("A violation is expected.", object([violation.collect()])),
+        described("No check is violated, and all of these come out.", object([claim_keys(registry)])),
+    ])
+}
 
 pub(super) struct ExpectContext<'c> {
     pub(super) checks: Option<&'c [CheckUse]>,
@@ -39,9 +138,9 @@ pub(super) fn read(
     context: &ExpectContext<'_>,
     out: &mut Diagnostics,
 ) -> Option<Expect> {
-    let Some(entry) = suite.take("expect") else { return Some(Expect::Safe) };
+    let Some(entry) = EXPECT.take(suite) else { return Some(Expect::Safe) };
     match &entry.value.value {
-        YamlValue::Scalar(scalar) if scalar.text == "safe" => Some(Expect::Safe),
+        YamlValue::Scalar(scalar) if scalar.text == SAFE => Some(Expect::Safe),
         YamlValue::Map(_) => map(entry, context, out),
         found => {
             let message = match found {
@@ -64,29 +163,29 @@ pub(super) fn read(
 fn map(entry: &MapEntry, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<Expect> {
     let before = out.len();
     let mut fields = Fields::new(&entry.value, "`expect`", out)?.at(entry.key_place.clone());
-    let violates = fields.take("violates");
+    let violates = VIOLATES.take(&mut fields);
     let mut claims = Vec::new();
     let mut given = Vec::new();
-    if let Some(live) = fields.take("live") {
+    if let Some(live) = LIVE.take(&mut fields) {
         given.push(live);
-        claims.extend(liveness(live, "within", context, out).map(Claim::Live));
+        claims.extend(liveness(live, WITHIN, context, out).map(Claim::Live));
     }
-    if let Some(stalls) = fields.take("stalls") {
+    if let Some(stalls) = STALLS.take(&mut fields) {
         given.push(stalls);
-        claims.extend(liveness(stalls, "for", context, out).map(Claim::Stalls));
+        claims.extend(liveness(stalls, FOR, context, out).map(Claim::Stalls));
     }
-    if let Some(degrades) = fields.take("degrades") {
+    if let Some(degrades) = DEGRADES.take(&mut fields) {
         given.push(degrades);
         claims.extend(self::degrades(degrades, context, out).map(Claim::Degrades));
     }
-    if let Some(behaviours) = fields.take("behaviour") {
+    if let Some(behaviours) = BEHAVIOUR.take(&mut fields) {
         given.push(behaviours);
         for item in items(&behaviours.value) {
             claims.extend(behaviour(item, context, out).map(Claim::Behaviour));
         }
     }
     if let YamlValue::Map(entries) = &entry.value.value
-        && let Some(safe) = entries.iter().find(|entry| entry.key == "safe")
+        && let Some(safe) = entries.iter().find(|entry| entry.key == SAFE)
     {
         let message = "`safe` is a word of its own";
         out.push(Diagnostic::new(safe.key_place.clone(), message).label("write `expect: safe`"));
@@ -117,57 +216,20 @@ fn map(entry: &MapEntry, context: &ExpectContext<'_>, out: &mut Diagnostics) -> 
 /// `live: { within: 2s }`, `stalls: { for: 2s, of: elections }`.
 fn liveness(
     entry: &MapEntry,
-    bound: &'static str,
+    bound: Key<Time>,
     context: &ExpectContext<'_>,
     out: &mut Diagnostics,
 ) -> Option<Liveness> {
     let owner = format!("`{}`", entry.key);
     let mut fields = Fields::new(&entry.value, owner, out)?.at(entry.key_place.clone());
-    let bound_ns = fields.require(bound, &format!("{bound}: 2s"), out).and_then(|entry| time(entry, out));
-    let of = match fields.take("of") {
-        None => Some(ProgressKind::Writes),
-        Some(entry) => {
-            let found = choose(entry, &ProgressKind::ALL, out);
-            if found == Some(ProgressKind::Elections) {
-                needs_trace(&entry.value, "elections are", ClaimedEvent::Elected.needs(), context, out);
-            }
-            found
-        }
-    };
+    let bound = bound.read(&mut fields, out);
+    let of = OF.read_or_default(&mut fields, out);
+    if let (Some(ProgressKind::Elections), Some(of)) = (of, OF.of(&entry.value)) {
+        needs_trace(&of.value, "elections are", ClaimedEvent::Elected.needs(), context, out);
+    }
     let part = part(&mut fields, context, out);
     fields.finish(out);
-    Some(Liveness { of: of?, bound_ns: bound_ns?, part: part? })
-}
-
-/// A duration above 0.
-fn time(entry: &MapEntry, out: &mut Diagnostics) -> Option<u64> {
-    let text = &scalar(&entry.value, "a duration such as `2s`", out)?.text;
-    let place = entry.value.place.clone();
-    match scalars::duration(text) {
-        Ok(0) => {
-            out.push(
-                Diagnostic::new(place, format!("`{}` cannot be 0", entry.key)).label("a bound is above 0"),
-            );
-            None
-        }
-        Ok(ns) => Some(ns),
-        Err(error) => {
-            out.push(malformed(place, &entry.key, text, error));
-            None
-        }
-    }
-}
-
-/// One of some named values.
-fn choose<T: Copy, const N: usize>(
-    entry: &MapEntry,
-    named: &[(&'static str, T); N],
-    out: &mut Diagnostics,
-) -> Option<T> {
-    let words = named.each_ref().map(|(name, _)| *name);
-    let text = &scalar(&entry.value, &suggest::one_of(&words), out)?.text;
-    let word = settings::word(&entry.value, text, &words, &entry.key, out)?;
-    named.iter().find(|(name, _)| *name == word).map(|(_, value)| *value)
+    Some(Liveness { of: of?, bound_ns: bound?.ns, part: part? })
 }
 
 fn needs_trace(
@@ -187,12 +249,8 @@ fn needs_trace(
 
 /// The labels that bound the part of the run that is looked at.
 fn part(fields: &mut Fields<'_>, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<RunSection> {
-    let mut label = |name| match fields.take(name) {
-        None => Some(None),
-        Some(entry) => self::label(&entry.value, context, out).map(Some),
-    };
-    let after = label("after");
-    let until = label("until");
+    let [after, until] = [AFTER, UNTIL]
+        .map(|key| key.take(fields).map_or(Some(None), |entry| label(&entry.value, context, out).map(Some)));
     Some(RunSection { after: after?, until: until? })
 }
 
@@ -222,14 +280,14 @@ fn label(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics) ->
 /// `degrades: { measure: latency.p99, at-least: 2x, control: cell }`.
 fn degrades(entry: &MapEntry, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<Degrades> {
     let mut fields = Fields::new(&entry.value, "`degrades`", out)?.at(entry.key_place.clone());
-    let measure = fields.require("measure", "measure: latency.p99", out);
+    let measure = MEASURE.entry(&mut fields, out);
     let measure = measure.and_then(|entry| measured(entry, context, out));
-    let node = match (fields.take("node"), &measure) {
+    let node = match (OF_NODE.take(&mut fields), &measure) {
         (Some(entry), Some((measure, _))) => self::of_node(entry, measure, context, out).map(Some),
         _ => Some(None),
     };
-    let at_least = fields.take("at-least");
-    let at_most = fields.take("at-most");
+    let at_least = AT_LEAST.take(&mut fields);
+    let at_most = AT_MOST.take(&mut fields);
     let factor = match (at_least, at_most) {
         (Some(entry), None) => factor(entry, out).map(Factor::AtLeast),
         (None, Some(entry)) => factor(entry, out).map(Factor::AtMost),
@@ -240,7 +298,7 @@ fn degrades(entry: &MapEntry, context: &ExpectContext<'_>, out: &mut Diagnostics
             None
         }
     };
-    let control = fields.require("control", "control: the-other-cell", out);
+    let control = CONTROL.entry(&mut fields, out);
     let control = control.and_then(|entry| cell(entry, context, out));
     fields.finish(out);
     let (measure, aggregate) = measure?;
@@ -273,11 +331,7 @@ fn measured(
     out: &mut Diagnostics,
 ) -> Option<(String, String)> {
     let text = &scalar(&entry.value, "a measure such as `latency.p99`", out)?.text;
-    let named = |name: &str, aggregate: &str| format!("{name}.{aggregate}");
-    let measures = context.registry.measures.iter();
-    let known: Vec<String> = measures
-        .flat_map(|measure| measure.aggregates.iter().map(|(aggregate, _)| named(measure.name, aggregate)))
-        .collect();
+    let known = aggregates(context.registry);
     if known.contains(text)
         && let Some((measure, aggregate)) = text.split_once('.')
     {
@@ -286,6 +340,14 @@ fn measured(
     let known: Vec<&str> = known.iter().map(String::as_str).collect();
     out.push(unknown(&entry.value.place, "measure", text, &known));
     None
+}
+
+/// The names of all aggregates of all measures, such as `latency.p99`.
+fn aggregates(registry: &Registry) -> Vec<String> {
+    let measures = registry.measures.iter();
+    measures
+        .flat_map(|measure| measure.aggregates.iter().map(|(name, _)| format!("{}.{name}", measure.name)))
+        .collect()
 }
 
 /// `2x`: from 1 on.
@@ -319,11 +381,11 @@ fn cell(entry: &MapEntry, context: &ExpectContext<'_>, out: &mut Diagnostics) ->
 fn behaviour(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<Behaviour> {
     let before = out.len();
     let mut fields = Fields::new(node, "`behaviour`", out)?;
-    let occurs = fields.take("occurs");
-    let never = fields.take("never");
+    let occurs = OCCURS.take(&mut fields);
+    let never = NEVER.take(&mut fields);
     let event = match (occurs, never) {
-        (Some(entry), None) => choose(entry, &ClaimedEvent::ALL, out).map(|event| (When::Occurs, event)),
-        (None, Some(entry)) => choose(entry, &ClaimedEvent::ALL, out).map(|event| (When::Never, event)),
+        (Some(entry), None) => OCCURS.form.read(entry, out).map(|event| (When::Occurs, event)),
+        (None, Some(entry)) => NEVER.form.read(entry, out).map(|event| (When::Never, event)),
         _ => {
             let message = "a behaviour names one event that `occurs`, or one that does `never`";
             let help = "write for example `behaviour: { never: elected, node: n3 }`";
@@ -331,28 +393,18 @@ fn behaviour(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics
             None
         }
     };
-    let who = fields.take("node").map(|entry| {
+    let who = NODE.take(&mut fields).map(|entry| {
         let text = &scalar(&entry.value, "a node such as `n1`", out)?.text;
         settings::is_node(&entry.value, text, &context.system.scope_of_hosts(), out).then(|| text.clone())
     });
-    let term = fields.take("term").map(|entry| {
-        let text = &scalar(&entry.value, "a term", out)?.text;
-        let read = scalars::count(text, 0, u64::MAX);
-        read.map_err(|error| out.push(malformed(entry.value.place.clone(), "term", text, error))).ok()
-    });
+    let term = TERM.read(&mut fields, out);
     let part = part(&mut fields, context, out);
     fields.finish(out);
     if let Some((_, event)) = event {
         needs_trace(node, "events are", event.needs(), context, out);
     }
     let (when, event) = event?;
-    (out.len() == before).then_some(Behaviour {
-        when,
-        event,
-        node: who.flatten(),
-        term: term.flatten(),
-        part: part?,
-    })
+    (out.len() == before).then_some(Behaviour { when, event, node: who.flatten(), term, part: part? })
 }
 
 fn violated(node: &YamlNode, context: &ExpectContext<'_>, out: &mut Diagnostics) -> Option<Vec<String>> {

@@ -2,25 +2,114 @@
 
 use std::collections::BTreeSet;
 
-use checker::params::{Param, Params};
+use checker::params::{Param, Params, SettingType};
 use events::moment::aim;
 use nemesis::fault::Spare;
 use nemesis::schedule::EVERY_NS_MIN;
-use nemesis::target_selector::ROLE;
 use nemesis::traits::ACTION;
+use serde_json::{Value, json};
 use stores::system::NodeId;
+use yaml::forms::{Count, Custom, Mode, parsed};
+use yaml::key::{Derived, Key, KeyDoc, key, keys};
+use yaml::shape::{any_of, described, either, list, object, one_or_more, text, words};
 
+use super::forms::{TIME, Time};
 use super::system::SystemSection;
-use super::{Named, misfit, moments, named, unknown, writes};
+use super::{FAULTS, Named, Section, misfit, moments, named, shapes, unknown, writes};
 use crate::diagnostics::{Diagnostic, Diagnostics, ExpectedKind, SourceSpan};
-use crate::entries::{FaultEntry, Registry};
+use crate::entries::{FaultEntry, Registry, RegistryEntry};
 use crate::fields::{Fields, scalar};
-use crate::model::{FaultOrder, FaultPlan, FaultStep, FaultUse, SEED, WHEN};
+use crate::model::{FaultOrder, FaultPlan, FaultStep, FaultUse};
 use crate::scalars;
-use crate::settings::{self, malformed};
-use crate::tree::{YamlNode, YamlValue};
+use crate::settings;
+use crate::tree::{MapEntry, YamlNode, YamlValue};
 
-pub(crate) const WEIGHT_MAX: u64 = 1000;
+keys! {
+    fn section_keys(registry: &Registry);
+
+    /// The time between two injections, and before the first.
+    const EVERY: Key<Custom> = key("every", Custom(|| shapes::of_type(SettingType::DurationRange)));
+    /// The faults to draw from.
+    const MIX: Section = key("mix", Derived(|registry| list(described("A fault.", any_of(variants(registry, mix_keys()))))));
+    /// Whether the faults of the mix are drawn, or take turns.
+    const ORDER: Key<Mode<FaultOrder>> = key("order", Mode(&[("random", FaultOrder::Random), ("in-turn", FaultOrder::InTurn)]));
+    /// Faults and waits in order.
+    const STEPS: Section = key("steps", Derived(steps_shape));
+    /// How often the steps are taken.
+    const REPEAT: Key<Count> = key("repeat", Count(1, 1000)).or("1");
+    /// Whether the faults of steps end early, once a new leader has acknowledged a write.
+    const END: Key<Mode<bool>> = key("end", Mode(&[("in-time", false), ("after-failover", true)]));
+    /// The longest wait for a moment.
+    const WITHIN: Key<Time> = key("within", TIME).or("1s");
+    /// A fault that stays while the rest of the cluster must recover.
+    const PERMANENT: Section = key("permanent", Derived(|registry| any_of(variants(registry, single_keys()))));
+}
+
+keys! {
+    /// The steps that are no faults, and do not change the writes.
+    fn step_keys(registry: &Registry);
+
+    /// Waits for a moment or a duration.
+    const WAIT: Key<Custom> = key("wait", Custom(|| either(moments::shape(), shapes::duration())));
+    /// Waits for a moment, and keeps the actor.
+    const AFTER: Key<Custom> = key("after", Custom(moments::shape));
+    /// Ends earlier faults of these kinds.
+    const HEAL: Section =
+        key("heal", Derived(|registry| one_or_more(words(&Vec::from_iter(entries(registry).map(|entry| entry.name))))));
+}
+
+keys! {
+    /// The keys that each fault has beside its settings.
+    fn fault_keys;
+
+    /// The role of the store file whose nodes it targets.
+    const ROLE: Key<Custom> = key(nemesis::target_selector::ROLE, Custom(text));
+}
+
+keys! {
+    /// The further keys of a fault in a mix.
+    fn mix_keys;
+
+    /// How often it is chosen, relative to the others.
+    const WEIGHT: Key<Count> = key("weight", Count(1, 1000)).or("1");
+    /// When the fault is due, it waits for this moment.
+    const WHEN: Key<Custom> = key(crate::WHEN, Custom(moments::shape));
+}
+
+keys! {
+    /// The further keys of a fault in `steps`, and of the permanent one.
+    fn single_keys;
+
+    /// Fixes its random choices.
+    const SEED: Key<Count> = key(crate::SEED, Count(0, u64::MAX));
+}
+
+pub(super) fn shape(registry: &Registry) -> Value {
+    let mut shape = object([section_keys(registry)]);
+    shape["anyOf"] = json!([{ "required": [EVERY.name, MIX.name] }, { "required": [STEPS.name] }]);
+    shape
+}
+
+fn steps_shape(registry: &Registry) -> Value {
+    let writes = crate::writes::KINDS
+        .map(|kind| KeyDoc::new(kind.name, object([shapes::settings(kind.settings)]), kind.summary));
+    let others = step_keys(registry).into_iter().chain(writes).map(shapes::only);
+    let step = any_of(variants(registry, single_keys()).chain(others));
+    list(described("A fault, a wait, the end of faults, or a change of the writes.", step))
+}
+
+/// The schemas of all faults, each with these keys beside its settings.
+fn variants(registry: &Registry, keys: Vec<KeyDoc>) -> impl Iterator<Item = Value> {
+    entries(registry).flat_map(move |entry| shapes::named(&entry, [fault_keys(), keys.clone()].concat()))
+}
+
+/// The faults of the registry, under each of their names.
+fn entries(registry: &Registry) -> impl Iterator<Item = RegistryEntry> {
+    let second_names = nemesis::faults::TWO_NAMES
+        .iter()
+        .filter_map(|(fault, name)| Some(RegistryEntry { name, ..registry.fault(fault)?.entry.clone() }));
+    registry.faults.iter().map(|fault| fault.entry.clone()).chain(second_names)
+}
 
 /// Whether the suite has a section of faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,17 +139,16 @@ pub(super) fn read(
     registry: &Registry,
     out: &mut Diagnostics,
 ) -> FaultsSection {
-    let Some(entry) = suite.take("faults") else {
+    let Some(entry) = FAULTS.take(suite) else {
         return FaultsSection { value: Some(None), given: SectionPresence::No, every: None };
     };
     let mut faults = FaultsSection { value: None, given: SectionPresence::Yes, every: None };
     let Some(fields) = Fields::new(&entry.value, "`faults`", out) else { return faults };
     let mut fields = fields.at(entry.key_place.clone());
-    let plan = match fields.take("steps") {
+    let plan = match STEPS.take(&mut fields) {
         Some(entry) => {
-            let repeat =
-                moments::number(&mut fields, "repeat", 1, moments::REPEAT_MAX, out).unwrap_or(1) as u32;
-            let ends_early = fields.take("end").is_some_and(|entry| ends_early(&entry.value, out));
+            let repeat = REPEAT.read_or_default(&mut fields, out).unwrap_or(1) as u32;
+            let ends_early = END.read(&mut fields, out);
             steps(&entry.value, system, registry, out).map(|steps| FaultPlan {
                 repeat,
                 ends_early,
@@ -69,12 +157,11 @@ pub(super) fn read(
         }
         None => {
             faults.every =
-                fields.require("every", "every: 2s..5s", out).and_then(|entry| every(&entry.value, out));
-            let mix = fields.require("mix", "mix: [{ kill: { target: leader } }]", out);
+                EVERY.require(&mut fields, "every: 2s..5s", out).and_then(|entry| every(entry, out));
+            let mix = MIX.require(&mut fields, "mix: [{ kill: { target: leader } }]", out);
             let mix = mix.and_then(|entry| mix_of(&entry.value, system, registry, out));
-            let order =
-                fields.take("order").map_or(Some(FaultOrder::Random), |entry| order(&entry.value, out));
-            faults.every.as_ref().zip(mix).zip(order).map(|(((every_ns, _), mix), order)| FaultPlan {
+            let order = ORDER.read(&mut fields, out);
+            faults.every.as_ref().zip(mix).map(|((every_ns, _), mix)| FaultPlan {
                 every_ns: *every_ns,
                 mix,
                 order,
@@ -82,10 +169,10 @@ pub(super) fn read(
             })
         }
     };
-    let within_ns =
-        super::time(&mut fields, "within", Some("0s"), out).map(|time| time.ns).filter(|ns| *ns > 0);
-    let permanent = fields
-        .take("permanent")
+    // The scheduler applies the default, so a plan has only what the suite says.
+    let within_ns = WITHIN.read(&mut fields, out).map(|time| time.ns).filter(|ns| *ns > 0);
+    let permanent = PERMANENT
+        .take(&mut fields)
         .and_then(|entry| fault_in(Place::Steps { has_actor: false }, &entry.value, system, registry, out));
     fields.finish(out);
     faults.value = plan.map(|plan| Some(FaultPlan { within_ns, permanent, ..plan }));
@@ -136,7 +223,7 @@ fn steps(
             let has_settings =
                 |node: &YamlNode| !matches!(node.value, YamlValue::Scalar(_) | YamlValue::List(_));
             match only_entry.map(|entry| (entry.key.as_str(), &entry.value)) {
-                Some(("wait", value)) => {
+                Some((name, value)) if name == WAIT.name => {
                     let step = moments::wait(value, system, out);
                     has_actor |= !matches!(step, Some(FaultStep::Delay(_)));
                     step
@@ -144,8 +231,12 @@ fn steps(
                 Some((name, value)) if is_action(name) && has_settings(value) => {
                     fault_in(Place::Steps { has_actor }, item, system, registry, out).map(FaultStep::Fault)
                 }
-                Some(("after", value)) => moments::moment(value, system, out).map(FaultStep::After),
-                Some(("heal", value)) => healed_kinds(value, registry, out).map(FaultStep::Heal),
+                Some((name, value)) if name == AFTER.name => {
+                    moments::moment(value, system, out).map(FaultStep::After)
+                }
+                Some((name, value)) if name == HEAL.name => {
+                    healed_kinds(value, registry, out).map(FaultStep::Heal)
+                }
                 _ => match only_entry.and_then(|entry| Some((writes::kind(&entry.key)?, entry))) {
                     Some((kind, entry)) if !is_action(kind.name) => {
                         writes::read(kind, entry, has_actor, system, out).map(FaultStep::Writes)
@@ -177,40 +268,16 @@ fn healed_kinds(node: &YamlNode, registry: &Registry, out: &mut Diagnostics) -> 
     Vec::from_iter(items.iter().map(&mut kind)).into_iter().collect()
 }
 
-fn every(node: &YamlNode, out: &mut Diagnostics) -> Option<((u64, u64), SourceSpan)> {
-    let text = &scalar(node, "a duration or a range such as `2s..5s`", out)?.text;
-    match scalars::duration_range(text) {
-        Ok((shortest_ns, _)) if shortest_ns < EVERY_NS_MIN => {
-            let least = units::duration_text(EVERY_NS_MIN);
-            let message = format!("faults cannot follow each other faster than every {least}");
-            out.push(Diagnostic::new(node.place.clone(), message).label("too short"));
-            None
-        }
-        Ok(range) => Some((range, node.place.clone())),
-        Err(error) => {
-            out.push(malformed(node.place.clone(), "every", text, error));
-            None
-        }
+fn every(entry: &MapEntry, out: &mut Diagnostics) -> Option<((u64, u64), SourceSpan)> {
+    let range = parsed(entry, "a duration or a range such as `2s..5s`", scalars::duration_range, out)?;
+    let place = entry.value.place.clone();
+    if range.0 < EVERY_NS_MIN {
+        let least = units::duration_text(EVERY_NS_MIN);
+        let message = format!("faults cannot follow each other faster than every {least}");
+        out.push(Diagnostic::new(place, message).label("too short"));
+        return None;
     }
-}
-
-fn order(node: &YamlNode, out: &mut Diagnostics) -> Option<FaultOrder> {
-    match scalar(node, "`random` or `in-turn`", out)?.text.as_str() {
-        "random" => Some(FaultOrder::Random),
-        "in-turn" => Some(FaultOrder::InTurn),
-        other => {
-            out.push(unknown(&node.place, "order", other, &["random", "in-turn"]));
-            None
-        }
-    }
-}
-
-fn ends_early(node: &YamlNode, out: &mut Diagnostics) -> bool {
-    let word = scalar(node, "`in-time` or `after-failover`", out).map(|word| word.text.as_str());
-    if let Some(other) = word.filter(|word| !["in-time", "after-failover"].contains(word)) {
-        out.push(unknown(&node.place, "end", other, &["in-time", "after-failover"]));
-    }
-    word == Some("after-failover")
+    Some((range, place))
 }
 
 fn mix_of(
@@ -304,9 +371,9 @@ pub(super) fn named_fault(
         Place::Scenario { .. } => (system.scope_of_hosts(), system.hosts()),
         Place::Mix | Place::Steps { .. } => (system.scope(), system.nodes),
     };
-    if fields.has(ROLE) {
-        let role = fields.take(ROLE).and_then(|entry| role(&entry.value, system, out));
-        cues.0.extend(role.map(|role| (ROLE.to_owned(), Param::Text(role))));
+    if ROLE.is_in(&fields) {
+        let role = ROLE.take(&mut fields).and_then(|entry| role(&entry.value, system, out));
+        cues.0.extend(role.map(|role| (ROLE.name.to_owned(), Param::Text(role))));
     }
     let read = settings::read(found.entry.settings, &mut fields, &scope, out);
     fields.finish(out);
@@ -352,17 +419,14 @@ fn take_cues(
 ) -> (Option<u64>, bool) {
     match place {
         Place::Mix => {
-            let weight = fields.take("weight").map_or(Some(1), |entry| weight(&entry.value, out));
-            let when = fields.take(WHEN);
+            let weight = WEIGHT.read_or_default(fields, out);
+            let when = WHEN.take(fields);
             let moment = when.and_then(|entry| moments::moment(&entry.value, system, out));
-            cues.0.extend(moment.map(|moment| (WHEN.to_owned(), Param::Text(moment.name().to_owned()))));
+            cues.0.extend(moment.map(|moment| (WHEN.name.to_owned(), Param::Text(moment.name().to_owned()))));
             (weight, when.is_some())
         }
         Place::Steps { has_actor } => {
-            cues.0.extend(
-                moments::number(fields, SEED, 0, u64::MAX, out)
-                    .map(|seed| (SEED.to_owned(), Param::Count(seed))),
-            );
+            cues.0.extend(SEED.read(fields, out).map(|seed| (SEED.name.to_owned(), Param::Count(seed))));
             (Some(1), has_actor)
         }
         Place::Scenario { has_actor } => (Some(1), has_actor),
@@ -454,11 +518,4 @@ fn role(node: &YamlNode, system: &SystemSection<'_>, out: &mut Diagnostics) -> O
         out.push(unknown(&node.place, "role", name, &roles));
     }
     Some(name.clone())
-}
-
-fn weight(node: &YamlNode, out: &mut Diagnostics) -> Option<u64> {
-    let text = &scalar(node, "a weight", out)?.text;
-    scalars::count(text, 1, WEIGHT_MAX)
-        .map_err(|error| out.push(malformed(node.place.clone(), "weight", text, error)))
-        .ok()
 }

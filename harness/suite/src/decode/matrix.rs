@@ -5,12 +5,21 @@
 //! problem points at where the cell or the suite says so. Invariant: what comes out for a cell could have been written
 //! as a suite of its own.
 
+use serde_json::Value;
 use util::suggest;
+use yaml::forms::{Count, Custom};
+use yaml::key::{Derived, Key, KeyDoc, Read, key, keys};
+use yaml::shape::{anything, described, list, map, object};
 use yaml::template::CellValues;
 
-use super::called;
+use super::forms::DirectoryName;
+use super::steps::keys::{ATTEMPTS, FINISH, OP_TIMEOUT, PROCEDURES, RULE, STEPS, WITHIN};
+use super::system::{RULES, SIZE};
+use super::{
+    CHECKS, DURATION, EXPECT, FAULTS, QUESTION, QUIESCE, SYSTEM, THRESHOLDS, WARM_UP, WORKLOAD, called,
+};
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
-use crate::fields::{Fields, scalar};
+use crate::fields::Fields;
 use crate::model::Suite;
 use crate::tree::{MapEntry, YamlNode, YamlValue};
 
@@ -20,23 +29,56 @@ const CELLS_MAX: usize = 100;
 /// The name in messages for a cell without a name. No real cell can have this name.
 const NAMELESS: &str = "?";
 
+keys! {
+    fn matrix_keys(cell: &Value);
+
+    /// The cells.
+    pub(crate) const MATRIX: Key<Derived<Value>> = key("matrix", Derived(|cell| list(described("A cell.", cell.clone()))));
+}
+
+keys! {
+    /// The keys of a cell that a suite does not have.
+    fn own_keys;
+
+    /// The name of the cell.
+    pub(crate) const CELL: Key<DirectoryName> = key("cell", DirectoryName("cell")).required("cell: durable");
+    /// Protocol rules on top of those of the suite.
+    const CELL_RULES: Key<Custom> = RULES;
+    /// The number of nodes in this cell.
+    const NODES: Key<Count> = key(SIZE.name, SIZE.form);
+    /// The values of the templates in this cell.
+    const VALUES: Key<Custom> = key("values", Custom(|| map(anything())));
+}
+
 /// Sections that a cell can have in place of the suite's.
 const SECTIONS: [&str; 14] = [
-    "workload",
-    "warm-up",
-    "duration",
-    "faults",
-    "steps",
-    "procedures",
-    "within",
-    "op-timeout",
-    "finish",
-    "quiesce",
-    "checks",
-    "thresholds",
-    "attempts",
-    "rule",
+    WORKLOAD.name,
+    WARM_UP.name,
+    DURATION.name,
+    FAULTS.name,
+    STEPS.name,
+    PROCEDURES.name,
+    WITHIN.name,
+    OP_TIMEOUT.name,
+    FINISH.name,
+    QUIESCE.name,
+    CHECKS.name,
+    THRESHOLDS.name,
+    ATTEMPTS.name,
+    RULE.name,
 ];
+
+/// The keys of a cell. They lack the question, and the sections that every suite must have itself.
+pub(crate) fn cell_keys(sections: &[KeyDoc]) -> Vec<KeyDoc> {
+    let sections = sections.iter().filter(|key| !key.is_required && key.name != QUESTION.name);
+    sections.map(|key| key.clone().required_if(key.name == EXPECT.name)).chain(own_keys()).collect()
+}
+
+/// The schema of a file with these sections, whose matrix has cells with these keys. Only cells expect something.
+pub(crate) fn shape(sections: &[KeyDoc], cell: Vec<KeyDoc>) -> Value {
+    let matrix = matrix_keys(&object([cell])).into_iter().map(|key| key.required_if(true));
+    object([sections.iter().filter(|key| key.name != EXPECT.name).cloned().chain(matrix).collect()])
+}
 
 /// A cell, and the suite that it makes.
 pub(super) struct Cell {
@@ -60,7 +102,7 @@ pub(super) fn read(root: &YamlNode, matrix: &MapEntry, out: &mut Diagnostics) ->
         out.push(Diagnostic::new(matrix.key_place.clone(), message));
         return Vec::new();
     }
-    if let Some(expect) = entry(root, "expect") {
+    if let Some(expect) = EXPECT.of(root) {
         let message = "a suite with a matrix expects something of each cell, not of all at once";
         let diagnostic = Diagnostic::new(expect.key_place.clone(), message);
         out.push(diagnostic.help("move `expect` into the cells"));
@@ -89,32 +131,32 @@ pub(crate) fn tree_of_cell(root: &YamlNode, item: &YamlNode, out: &mut Diagnosti
 }
 
 fn cell(root: &YamlNode, item: &YamlNode, out: &mut Diagnostics) -> Option<(Cell, SourceSpan)> {
-    let owner = match entry(item, "cell").map(|entry| &entry.value.value) {
+    let owner = match CELL.of(item).map(|entry| &entry.value.value) {
         Some(YamlValue::Scalar(name)) => format!("the cell `{}`", name.text),
         _ => "the cell".to_owned(),
     };
     let mut fields = Fields::new(item, owner, out)?.at(item.place.clone());
-    let name = fields.require("cell", "cell: durable", out);
-    let rules = fields.take("rules");
-    let nodes = fields.take("nodes");
-    let values = fields.take("values");
-    let expect = fields.require("expect", "expect: safe", out);
+    let name = CELL.entry(&mut fields, out);
+    let rules = CELL_RULES.take(&mut fields);
+    let nodes = NODES.take(&mut fields);
+    let values = VALUES.take(&mut fields);
+    let expect = EXPECT.require(&mut fields, "expect: safe", out);
     let sections: Vec<&MapEntry> = SECTIONS.into_iter().filter_map(|section| fields.take(section)).collect();
     fields.finish(out);
     // One without a name is read anyway, so that all problems are reported at once.
     let (name, place) = match name {
-        Some(name) => (cell_name(&name.value, out)?, name.value.place.clone()),
+        Some(name) => (CELL.form.read(name, out)?, name.value.place.clone()),
         None => (NAMELESS.to_owned(), item.place.clone()),
     };
     let mut entries = match &root.value {
         YamlValue::Map(entries) => entries.clone(),
         _ => return None,
     };
-    entries.retain(|entry| !matches!(entry.key.as_str(), "matrix" | "question" | "expect"));
+    entries.retain(|entry| ![MATRIX.name, QUESTION.name, EXPECT.name].contains(&entry.key.as_str()));
     for section in sections.into_iter().chain(expect) {
         put(&mut entries, section);
     }
-    if let Some(system) = entries.iter_mut().find(|entry| entry.key == "system") {
+    if let Some(system) = entries.iter_mut().find(|entry| entry.key == SYSTEM.name) {
         change_system(&mut system.value, nodes, rules, out);
     }
     let root = YamlNode { place: root.place.clone(), value: YamlValue::Map(entries) };
@@ -122,17 +164,6 @@ fn cell(root: &YamlNode, item: &YamlNode, out: &mut Diagnostics) -> Option<(Cell
     let (root, notes) = values.fill_in(&root, out)?;
     expect?;
     Some((Cell { name, root, notes }, place))
-}
-
-/// The name is also that of a directory.
-fn cell_name(node: &YamlNode, out: &mut Diagnostics) -> Option<String> {
-    let text = &scalar(node, "the name of a cell", out)?.text;
-    if super::names_a_directory(text) {
-        return Some(text.clone());
-    }
-    let message = format!("`{text}` cannot name a cell, because its runs go to a directory of that name");
-    out.push(Diagnostic::new(node.place.clone(), message).help(super::DIRECTORY_NAMES));
-    None
 }
 
 /// Nodes and rules of the cell in place of those of the suite, the other rules as they are.
@@ -154,7 +185,7 @@ fn change_system(
         }
         return;
     };
-    match entries.iter_mut().find(|entry| entry.key == "rules") {
+    match entries.iter_mut().find(|entry| entry.key == RULES.name) {
         Some(MapEntry { value: YamlNode { value: YamlValue::Map(present), .. }, .. }) => {
             more.iter().for_each(|rule| put(present, rule));
         }
@@ -169,18 +200,10 @@ fn put(entries: &mut Vec<MapEntry>, new: &MapEntry) {
     }
 }
 
-/// The entry of a map with this key.
-pub(super) fn entry<'n>(node: &'n YamlNode, key: &str) -> Option<&'n MapEntry> {
-    match &node.value {
-        YamlValue::Map(entries) => entries.iter().find(|entry| entry.key == key),
-        _ => None,
-    }
-}
-
 /// The names of all cells, also of those with problems.
 pub(super) fn names(matrix: &MapEntry) -> Vec<&str> {
     let YamlValue::List(list) = &matrix.value.value else { return Vec::new() };
-    let name = |cell| match &entry(cell, "cell")?.value.value {
+    let name = |cell| match &CELL.of(cell)?.value.value {
         YamlValue::Scalar(scalar) => Some(scalar.text.as_str()),
         _ => None,
     };
@@ -194,9 +217,9 @@ pub(super) fn refuse_sets(matrix: &MapEntry, sets: &[String], out: &mut Diagnost
         let name = set.split('=').next().unwrap_or_default();
         let setting = list
             .iter()
-            .filter(|cell| entry(cell, "rules").is_some_and(|rules| entry(&rules.value, name).is_some()));
+            .filter(|cell| CELL_RULES.of(cell).is_some_and(|rules| rules.value.entry(name).is_some()));
         let cells: Vec<String> = setting
-            .filter_map(|cell| match &entry(cell, "cell")?.value.value {
+            .filter_map(|cell| match &CELL.of(cell)?.value.value {
                 YamlValue::Scalar(scalar) => Some(scalar.text.clone()),
                 _ => None,
             })

@@ -1,8 +1,8 @@
 //! The sections of a suite file, one file each.
 //!
 //! Every section is read even if an earlier one is wrong, with what could be read of the earlier ones. Invariant: a
-//! section that is not read has left a problem behind. To add a section: a file here, a line in [`suite`], and its part
-//! of the schema.
+//! section that is not read has left a problem behind. Each key is declared once, with [`keys!`], and the schema is made from
+//! those declarations. To add a section: its key and a line in [`suite`], and a file here.
 
 mod audit;
 mod called;
@@ -11,11 +11,13 @@ mod exercise;
 mod expect;
 mod faults;
 mod feasible;
+mod forms;
 mod fragments;
 mod matrix;
 mod moments;
 mod programs;
 mod question;
+mod shapes;
 mod steps;
 mod system;
 mod thresholds;
@@ -23,52 +25,81 @@ mod workload;
 mod writes;
 
 pub(super) use called::drop_uncalled;
-pub(super) use checks::TIMEOUT;
-pub(super) use faults::{FaultsSection, SectionPresence, WEIGHT_MAX, fault};
+pub(super) use faults::{FaultsSection, SectionPresence, fault};
 use feasible::Draft;
+pub(super) use forms::DirectoryName;
+use forms::{TIME, Time, Timed};
 pub use fragments::{read_lists, read_steps};
-pub(super) use matrix::tree_of_cell;
-pub(super) use moments::REPEAT_MAX;
-pub(super) use question::{GROUPS, both as both_languages};
+pub(super) use matrix::{CELL, MATRIX, cell_keys, shape as matrix_shape, tree_of_cell};
+pub(super) use question::{Languages, both as both_languages, language_keys};
 use script::model::Finish;
 use steps::HasSteps;
-pub(super) use steps::{ATTEMPTS_MAX, OP_TIMEOUT as STEP_TIMEOUT, VERBS, WITHIN};
-pub use steps::{BESIDE, verb_name};
-pub(super) use steps::{choice, one_of, possible};
+pub use steps::keys::BESIDE;
+pub(super) use steps::keys::{PROCEDURES, RULE, STEPS};
+pub use steps::verb_name;
+pub(super) use steps::{VERBS, choice, rule};
 pub use system::speed;
-pub(super) use system::{NODES, NODES_MAX, SystemSection, only_system};
+pub(super) use system::{NODES, SystemSection, only_system};
 pub(super) use thresholds::Bound;
 use util::suggest;
-pub(super) use workload::{CLIENTS, CLIENTS_MAX, OP_TIMEOUT, RATE, RATE_MAX, Rate};
-
-pub(super) use yaml::words::{DIRECTORY_NAMES, names_a_directory};
+pub(super) use workload::Rate;
+use yaml::forms::{Custom, Flag};
+use yaml::key::{Derived, Key, KeyDoc, Read, key, keys};
+use yaml::shape::{object, or_nothing, words};
 
 use super::diagnostics::{Diagnostic, Diagnostics, ExpectedKind, SourceSpan};
 use super::entries::Registry;
 use super::fields::{Fields, scalar};
 use super::model::Suite;
 use super::question::Question;
-use super::settings::{self, malformed};
 use super::tree::YamlNode;
-use super::{scalars, tree};
+use super::{conditions, settings, tree};
 
 /// The version of the format that this reader knows.
-pub(super) const VERSION: u64 = 1;
-/// The warm-up of a suite that names none.
-pub(super) const WARM_UP: &str = "1s";
-/// The `quiesce` of a suite that names none.
-pub(super) const QUIESCE: &str = "5s";
+const FORMAT: u64 = 1;
 
-/// The warm-up of a scenario that names none.
-pub(super) const STEPS_WARM_UP: &str = "0s";
-/// The `quiesce` of a scenario that names none.
-pub(super) const STEPS_QUIESCE: &str = "2s";
+/// A key whose schema lists entries of the registry.
+type Section = Key<Derived<Registry>>;
 
-/// A time with its place.
-#[derive(Clone, Debug)]
-pub(super) struct Timed {
-    pub(super) ns: u64,
-    pub(super) place: SourceSpan,
+keys! {
+    fn suite_keys(registry: &Registry);
+
+    /// The version of this format.
+    pub(super) const VERSION: Key<Custom> = key("version", Custom(|| words(&[&FORMAT.to_string()]))).required("version: 1");
+    /// The name of the suite; its runs go to a directory of that name.
+    pub(super) const NAME: Key<DirectoryName> = key("name", DirectoryName("suite")).required("name: partition");
+    /// What is tested.
+    pub(super) const SYSTEM: Section = key("system", Derived(system::shape)).required("system: { use: raftkv, nodes: 5 }");
+    /// What the clients do.
+    pub(super) const WORKLOAD: Section = key("workload", Derived(workload::shape));
+    /// How long the clients work before the first fault can come. A suite of steps has no warm-up unless it names one.
+    const WARM_UP: Key<Time> = key("warm-up", TIME).or("1s");
+    /// How long faults are injected.
+    pub(super) const DURATION: Key<Time> = key("duration", Time::above_zero("30s", "nothing would happen"));
+    /// Faults drawn at random, or in order.
+    pub(super) const FAULTS: Section = key("faults", Derived(faults::shape));
+    /// The longest that the cluster may take to acknowledge writes again after everything is healed. A store file's `recovery`
+    /// replaces the default.
+    const QUIESCE: Key<Time> = key("quiesce", TIME).or("5s");
+    /// The checks. By default, you get all checks that fit.
+    const CHECKS: Section = key("checks", Derived(checks::shape));
+    /// Keys that are written or deleted once, and read from every replica at the end.
+    const AUDIT: Key<Custom> = key(crate::AUDIT, Custom(|| or_nothing(object([shapes::settings(crate::audit::SETTINGS)]))));
+    /// Bounds on what was measured.
+    const THRESHOLDS: Section = key("thresholds", Derived(thresholds::shape));
+    /// What has to come out.
+    pub(super) const EXPECT: Section = key("expect", Derived(expect::shape)).or(expect::SAFE);
+    /// On a store of yours, `run` makes the faults outlast its failover time, and demands a change of the leader.
+    const STRETCH: Key<Flag> = key("stretch", Flag).or("false");
+    /// On a store of yours, the run is vacuous unless a call that was sent again under its id gets an answer.
+    const NEEDS_ANSWERED_RETRY: Key<Flag> = key("needs-answered-retry", Flag).or("false");
+    /// The question that the suite answers.
+    const QUESTION: Key<Custom> = key("question", Custom(question::shape));
+}
+
+/// The keys of a suite without a matrix.
+pub(super) fn sections(registry: &Registry) -> Vec<KeyDoc> {
+    [suite_keys(registry), steps::keys::scenario_keys(), conditions::of_suite()].concat()
 }
 
 /// The content of a file: the question, and either one suite or one suite per cell of its matrix.
@@ -86,8 +117,8 @@ pub(super) fn file(
         fit(&mut root, out);
         suite(&root, sets, others, registry, out)
     };
-    let question = question::read(matrix::entry(root, "question"), out);
-    let Some(matrix) = matrix::entry(root, "matrix") else {
+    let question = question::read(QUESTION.of(root), out);
+    let Some(matrix) = MATRIX.of(root) else {
         let filled = yaml::template::CellValues::none().fill_in(root, out).map(|(filled, _)| filled);
         let suite = fitted(filled.unwrap_or_else(|| root.clone()), &[], out);
         return Some((question?, vec![suite?]));
@@ -115,16 +146,9 @@ pub(super) fn file(
 
 /// Reports the keys that nothing has read. `matrix` and `question` were read before, by their own files.
 fn finish_keys(mut fields: Fields<'_>, out: &mut Diagnostics) {
-    fields.take("matrix");
-    fields.take("question");
+    MATRIX.take(&mut fields);
+    QUESTION.take(&mut fields);
     fields.finish(out);
-}
-
-/// A key that is `true` or, by default, `false`.
-fn flag(fields: &mut Fields<'_>, key: &'static str, out: &mut Diagnostics) -> Option<bool> {
-    let Some(entry) = fields.take(key) else { return Some(false) };
-    let text = &crate::fields::scalar(&entry.value, "`true` or `false`", out)?.text;
-    Some(crate::settings::word(&entry.value, text, &["true", "false"], key, out)? == "true")
 }
 
 /// Reads one suite; `others` are the other cells of its matrix.
@@ -138,12 +162,12 @@ fn suite(
     let mut fields = Fields::new(root, "the suite", out)?;
     let scripted = steps::scripted(root);
     let version = version(&mut fields, out);
-    let name = name(&mut fields, out);
+    let name = NAME.read(&mut fields, out);
     let system = system::read(&mut fields, sets, registry, out);
     let steps = steps::read(&mut fields, scripted, &system, registry, out);
     let mut workload = workload::read(&mut fields, scripted, &system, registry, out);
     let (warm_up, quiesce) = default_times(scripted, &system);
-    let warm_up = time(&mut fields, "warm-up", Some(warm_up), out);
+    let warm_up = warm_up.read_or_default(&mut fields, out);
     let (duration, faults) = duration_and_faults(root, &mut fields, &system, registry, out);
     let script = steps.value.as_ref().and_then(Option::as_ref);
     let of_workload = workload.op_timeout.as_ref().map(|timeout| timeout.ns);
@@ -168,8 +192,8 @@ fn suite(
     if let (Some(script), Some(expect)) = (script, &expect) {
         checks::warn_of_undecided(root, script, expect, registry, out);
     }
-    let stretch = flag(&mut fields, "stretch", out);
-    let needs_answered_retry = flag(&mut fields, "needs-answered-retry", out);
+    let stretch = STRETCH.read_or_default(&mut fields, out);
+    let needs_answered_retry = NEEDS_ANSWERED_RETRY.read_or_default(&mut fields, out);
     finish_keys(fields, out);
 
     let draft = Draft {
@@ -199,7 +223,7 @@ fn suite(
         needs_answered_retry: needs_answered_retry?,
         script: steps.value?,
         quiesce_ns: quiesce?.ns,
-        is_quiesce_guessed: root.entry("quiesce").is_none() && system.entry.is_some_and(lacks_recovery),
+        is_quiesce_guessed: QUIESCE.of(root).is_none() && system.entry.is_some_and(lacks_recovery),
         audit,
         checks: checks?,
         thresholds: thresholds?.into_iter().map(|bound| bound.threshold).collect(),
@@ -213,13 +237,13 @@ fn lacks_recovery(store: &crate::SystemEntry) -> bool {
     store.facts.may_be_slow && store.quiesce.is_none()
 }
 
-/// The warm-up and the time for recovery of a suite that names neither.
-fn default_times(scripted: HasSteps, system: &system::SystemSection<'_>) -> (&'static str, &'static str) {
+/// The keys of the warm-up and of the time for recovery, with the defaults for this suite.
+fn default_times(scripted: HasSteps, system: &system::SystemSection<'_>) -> (Key<Time>, Key<Time>) {
     let (warm_up, quiesce) = match scripted {
-        HasSteps::Yes => (STEPS_WARM_UP, STEPS_QUIESCE),
+        HasSteps::Yes => (WARM_UP.or("0s"), QUIESCE.or("2s")),
         HasSteps::No => (WARM_UP, QUIESCE),
     };
-    (warm_up, system.entry.and_then(|system| system.quiesce).unwrap_or(quiesce))
+    (warm_up, system.entry.and_then(|system| system.quiesce).map_or(quiesce, |recovery| QUIESCE.or(recovery)))
 }
 
 /// A scenario has no duration, and no faults beside its steps but those of the first start.
@@ -232,16 +256,17 @@ fn duration_and_faults(
 ) -> (Option<Timed>, FaultsSection) {
     match steps::scripted(root) {
         HasSteps::No => {
-            let duration = time(fields, "duration", None, out);
+            let duration = DURATION.require(fields, "duration: 30s", out);
+            let duration = duration.and_then(|entry| DURATION.form.read(entry, out));
             (duration, faults::read(fields, system, registry, out))
         }
         HasSteps::Yes => {
             steps::refuse(root, out);
-            fields.take("duration");
+            DURATION.take(fields);
             let faults = if steps::has_first_start_faults(root) {
                 faults::read(fields, system, registry, out)
             } else {
-                fields.take("faults");
+                FAULTS.take(fields);
                 FaultsSection::none()
             };
             (Some(Timed { ns: 0, place: fields.place().clone() }), faults)
@@ -250,88 +275,25 @@ fn duration_and_faults(
 }
 
 fn version(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<u64> {
-    let entry = fields.require("version", "version: 1", out)?;
+    let entry = VERSION.entry(fields, out)?;
     let text = &scalar(&entry.value, "`1`", out)?.text;
-    if text == &VERSION.to_string() {
-        return Some(VERSION);
+    if text == &FORMAT.to_string() {
+        return Some(FORMAT);
     }
-    let message = format!("this raftcheck reads suites of version {VERSION}, not of version `{text}`");
+    let message = format!("this raftcheck reads suites of version {FORMAT}, not of version `{text}`");
     out.push(Diagnostic::new(entry.value.place.clone(), message).help("write `version: 1`"));
     None
-}
-
-/// The name is also that of a directory.
-fn name(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<String> {
-    let entry = fields.require("name", "name: partition", out)?;
-    let text = &scalar(&entry.value, "a name", out)?.text;
-    if names_a_directory(text) {
-        return Some(text.clone());
-    }
-    let message = format!("`{text}` cannot name a suite, because its runs go to a directory of that name");
-    out.push(
-        Diagnostic::new(entry.value.place.clone(), message)
-            .label(like_a_directory(text))
-            .help(DIRECTORY_NAMES),
-    );
-    None
-}
-
-/// The nearest name that a directory may have: "did you mean `leader-failover`?"
-fn like_a_directory(text: &str) -> String {
-    let letters = text.chars().map(|c| c.to_ascii_lowercase());
-    let plain = letters.map(|c| if c.is_ascii_alphanumeric() || c == '_' || c == '.' { c } else { '-' });
-    let parts: String = plain.take(64).collect();
-    let name = parts.split('-').filter(|part| !part.is_empty()).collect::<Vec<_>>().join("-");
-    if text.is_ascii() && names_a_directory(&name) {
-        format!("did you mean `{name}`?")
-    } else {
-        String::new()
-    }
 }
 
 /// The `quiesce` of a suite. Its default grows with `op-timeout`, because a call has to end before the final reads.
 fn read_quiesce(
     fields: &mut Fields<'_>,
-    usual: &str,
+    key: Key<Time>,
     op_timeout_ns: Option<u64>,
     out: &mut Diagnostics,
 ) -> Option<Timed> {
-    let default_ns = known(usual).max(op_timeout_ns.unwrap_or(0));
-    time(fields, "quiesce", Some(&units::duration_text(default_ns)), out)
-}
-
-/// A duration of the suite; it must be above 0 if it has no default.
-fn time(
-    fields: &mut Fields<'_>,
-    name: &'static str,
-    default: Option<&str>,
-    out: &mut Diagnostics,
-) -> Option<Timed> {
-    let entry = match default {
-        None => fields.require(name, &format!("{name}: 30s"), out)?,
-        Some(default) => match fields.take(name) {
-            Some(entry) => entry,
-            None => return Some(Timed { ns: known(default), place: fields.place().clone() }),
-        },
-    };
-    let text = &scalar(&entry.value, "a duration such as `30s`", out)?.text;
-    let place = entry.value.place.clone();
-    match scalars::duration(text) {
-        Ok(0) if default.is_none() => {
-            out.push(Diagnostic::new(place, format!("`{name}` cannot be 0")).label("nothing would happen"));
-            None
-        }
-        Ok(ns) => Some(Timed { ns, place }),
-        Err(error) => {
-            out.push(malformed(place, name, text, error));
-            None
-        }
-    }
-}
-
-/// A duration of this file's own constants.
-fn known(text: &str) -> u64 {
-    scalars::duration(text).expect("the reader's own defaults are durations")
+    let usual = key.default_in(fields)?;
+    key.read_or(fields, Timed { ns: usual.ns.max(op_timeout_ns.unwrap_or(0)), ..usual }, out)
 }
 
 /// An entry of a list that is a name, or a map from one name to settings: `kill`, `kill: { target: leader }`.

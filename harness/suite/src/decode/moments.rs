@@ -1,19 +1,23 @@
-//! The parts of `faults:` that tie faults to moments: `when`, `wait`, `repeat`, and the targets around an actor.
+//! The parts of `faults:` that tie faults to moments: `when`, `wait`, and the targets around an actor.
 
 use checker::params::{Param, Params};
 use events::moment::{ENTER, Moment, is_around_actor};
+use serde_json::Value;
+use yaml::shape::{either, pattern, words};
 
 use super::system::SystemSection;
 use super::unknown;
 use crate::diagnostics::{Diagnostic, Diagnostics};
-use crate::fields::{Fields, scalar};
+use crate::fields::scalar;
 use crate::model::FaultStep;
 use crate::scalars;
 use crate::settings::malformed;
 use crate::tree::{YamlNode, YamlValue};
 
-/// The most turns of steps.
-pub(crate) const REPEAT_MAX: u64 = 1000;
+/// The schema of what [`moment`] reads.
+pub(super) fn shape() -> Value {
+    either(words(Moment::NAMES), pattern(&format!("^{ENTER}")))
+}
 
 /// Reads the name of a moment that the store shows.
 pub(super) fn moment(node: &YamlNode, system: &SystemSection<'_>, out: &mut Diagnostics) -> Option<Moment> {
@@ -54,21 +58,6 @@ pub(super) fn wait(node: &YamlNode, system: &SystemSection<'_>, out: &mut Diagno
     scalars::duration(text)
         .map(FaultStep::Delay)
         .map_err(|error| out.push(malformed(node.place.clone(), "wait", text, error)))
-        .ok()
-}
-
-/// Reads a number within these bounds. `None` if it is absent or wrong.
-pub(super) fn number(
-    fields: &mut Fields<'_>,
-    name: &'static str,
-    min: u64,
-    max: u64,
-    out: &mut Diagnostics,
-) -> Option<u64> {
-    let node = &fields.take(name)?.value;
-    let text = &scalar(node, "a number", out)?.text;
-    scalars::count(text, min, max)
-        .map_err(|error| out.push(malformed(node.place.clone(), name, text, error)))
         .ok()
 }
 

@@ -4,6 +4,9 @@ use std::collections::BTreeMap;
 
 use stores::system::NodeId;
 use stores::version::{OLD, OWN, Version};
+use yaml::forms::Custom;
+use yaml::key::{Key, key, keys};
+use yaml::shape::{either, map, text};
 
 use super::unknown;
 use crate::diagnostics::{Diagnostic, Diagnostics};
@@ -11,6 +14,15 @@ use crate::entries::SystemEntry;
 use crate::fields::{Fields, items, scalar};
 use crate::settings::{self, Scope};
 use crate::tree::{MapEntry, YamlNode, YamlValue};
+
+keys! {
+    pub(super) fn program_keys;
+
+    /// Other versions of the store, by name. A text is the path of a program.
+    const PROGRAMS: Key<Custom> = key("programs", Custom(|| map(storefile::version_shape())));
+    /// The program that nodes run from the beginning: one for all, or a map from nodes to programs.
+    const PROGRAM: Key<Custom> = key("program", Custom(|| either(text(), map(text())))).or(OWN);
+}
 
 type Programs = BTreeMap<String, Version>;
 
@@ -22,11 +34,11 @@ pub(super) fn read(
     scope: &Scope,
     out: &mut Diagnostics,
 ) -> Option<(Programs, BTreeMap<NodeId, String>)> {
-    let programs = match fields.take("programs") {
+    let programs = match PROGRAMS.take(fields) {
         None => Some(Programs::new()),
         Some(entry) => others(&entry.value, store, out),
     };
-    let first = fields.take("program");
+    let first = PROGRAM.take(fields);
     let mut programs = programs?;
     if let Some(old) = store.and_then(|store| store.old_version.as_ref()).filter(|_| needs_old) {
         programs.entry(OLD.to_owned()).or_insert_with(|| old.clone());
@@ -43,7 +55,7 @@ pub(super) fn mentions_old(entry: &MapEntry) -> bool {
     let is_old = |node: &YamlNode| matches!(&node.value, YamlValue::Scalar(word) if word.text == OLD);
     let names_old = is_old(&entry.value) || entry.value.entries().iter().any(|node| is_old(&node.value));
     let mut below = items(&entry.value).iter().flat_map(YamlNode::entries);
-    entry.key == "upgrade" || (entry.key == "program" && names_old) || below.any(mentions_old)
+    entry.key == "upgrade" || (entry.key == PROGRAM.name && names_old) || below.any(mentions_old)
 }
 
 /// `{ old: PATH, older: { settings: { NAME: VALUE } } }`

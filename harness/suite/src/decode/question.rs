@@ -1,5 +1,10 @@
 //! `question:` what the suite answers.
 
+use serde_json::Value;
+use yaml::forms::Custom;
+use yaml::key::{Form, Key, Read, key, keys};
+use yaml::shape::{object, pattern, some, text, words};
+
 use crate::Bilingual;
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::fields::{Fields, items, scalar};
@@ -7,7 +12,36 @@ use crate::question::Question;
 use crate::tree::{MapEntry, YamlNode};
 
 /// The groups of the catalogue.
-pub(crate) const GROUPS: &str = "ABCDEFGHIJP";
+const GROUPS: [&str; 11] = ["A", "B", "C", "D", "E", "F", "G", "H", "I", "J", "P"];
+
+keys! {
+    fn question_keys;
+
+    /// The group of the catalogue.
+    const GROUP: Key<Custom> = key("group", Custom(|| words(&GROUPS))).required("group: A");
+    /// Where it was asked.
+    const ASKED: Key<Custom> = key("asked", Custom(|| some(pattern("^S[0-9]-[0-9]{3}$")))).required("asked: [S1-023]");
+    /// The answer in one or two sentences.
+    const ANSWER: Key<Languages> = key("answer", Languages).required("answer: { zh: ..., en: ... }");
+    /// Why it is so.
+    const WHY: Key<Languages> = key("why", Languages).required("why: { zh: ..., en: ... }");
+    /// Where one can read about it.
+    const SOURCES: Key<Custom> = key("sources", Custom(|| some(text())));
+}
+
+keys! {
+    /// The keys that [`both`] reads.
+    pub(crate) fn language_keys;
+
+    /// In Chinese.
+    const ZH: Key<Custom> = key("zh", Custom(text)).required("zh: ...");
+    /// In English.
+    const EN: Key<Custom> = key("en", Custom(text)).required("en: ...");
+}
+
+pub(super) fn shape() -> Value {
+    object([question_keys(), language_keys()])
+}
 
 /// Reads the section. The outer `None` stands for one with errors, the inner one for a suite without.
 pub(super) fn read(entry: Option<&MapEntry>, out: &mut Diagnostics) -> Option<Option<Question>> {
@@ -17,9 +51,9 @@ pub(super) fn read(entry: Option<&MapEntry>, out: &mut Diagnostics) -> Option<Op
     let group = group(&mut fields, out);
     let asked = asked(&mut fields, out);
     let question = both(&mut fields, out);
-    let answer = nested(&mut fields, "answer", out);
-    let why = nested(&mut fields, "why", out);
-    let sources = fields.take("sources").map(|entry| texts(&entry.value, "a source", out));
+    let answer = ANSWER.read(&mut fields, out);
+    let why = WHY.read(&mut fields, out);
+    let sources = SOURCES.take(&mut fields).map(|entry| texts(&entry.value, "a source", out));
     fields.finish(out);
     if out.len() > before {
         return None;
@@ -36,24 +70,19 @@ pub(super) fn read(entry: Option<&MapEntry>, out: &mut Diagnostics) -> Option<Op
 }
 
 fn group(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<char> {
-    let entry = fields.require("group", "group: A", out)?;
+    let entry = GROUP.entry(fields, out)?;
     let text = &scalar(&entry.value, "a group", out)?.text;
-    let mut letters = text.chars();
-    match (letters.next().filter(|letter| GROUPS.contains(*letter)), letters.next()) {
-        (Some(letter), None) => Some(letter),
-        _ => {
-            let known: Vec<String> = GROUPS.chars().map(String::from).collect();
-            let diagnostic =
-                Diagnostic::new(entry.value.place.clone(), format!("there is no group `{text}`"));
-            out.push(diagnostic.help(format!("the groups are {}", known.join(", "))));
-            None
-        }
+    if GROUPS.contains(&text.as_str()) {
+        return text.chars().next();
     }
+    let diagnostic = Diagnostic::new(entry.value.place.clone(), format!("there is no group `{text}`"));
+    out.push(diagnostic.help(format!("the groups are {}", GROUPS.join(", "))));
+    None
 }
 
 /// Numbers of questions, `S1-023`. None at all is allowed: nobody has to have asked what is worth an answer.
 fn asked(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Vec<String>> {
-    let entry = fields.require("asked", "asked: [S1-023]", out)?;
+    let entry = ASKED.entry(fields, out)?;
     let mut numbers = Vec::new();
     for item in items(&entry.value) {
         let Some(text) = scalar(item, "a number such as `S1-023`", out).map(|scalar| &scalar.text) else {
@@ -81,26 +110,37 @@ pub(crate) fn is_number(text: &str) -> bool {
         && bytes[3..].iter().all(u8::is_ascii_digit)
 }
 
-fn nested(fields: &mut Fields<'_>, name: &'static str, out: &mut Diagnostics) -> Option<Bilingual> {
-    let entry = fields.require(name, &format!("{name}: {{ zh: ..., en: ... }}"), out)?;
-    let mut fields = Fields::new(&entry.value, format!("`{name}`"), out)?.at(entry.key_place.clone());
-    let read = both(&mut fields, out);
-    fields.finish(out);
-    read
+/// A map that has one text in both languages.
+pub(crate) struct Languages;
+
+impl Form for Languages {
+    fn shape(&self) -> Value {
+        object([language_keys()])
+    }
+}
+
+impl Read for Languages {
+    type Value = Bilingual;
+
+    fn read(&self, entry: &MapEntry, out: &mut Diagnostics) -> Option<Bilingual> {
+        let mut fields =
+            Fields::new(&entry.value, format!("`{}`", entry.key), out)?.at(entry.key_place.clone());
+        let read = both(&mut fields, out);
+        fields.finish(out);
+        read
+    }
 }
 
 pub(crate) fn both(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Bilingual> {
-    let mut text = |name| {
-        let entry = fields.require(name, &format!("{name}: ..."), out)?;
+    let [zh, en] = [ZH, EN].map(|key| {
+        let entry = key.entry(fields, out)?;
         let text = scalar(&entry.value, "text", out)?.text.trim().to_owned();
         if text.is_empty() {
-            out.push(Diagnostic::new(entry.value.place.clone(), format!("`{name}` is empty")));
+            out.push(Diagnostic::new(entry.value.place.clone(), format!("`{}` is empty", key.name)));
             return None;
         }
         Some(text)
-    };
-    let zh = text("zh");
-    let en = text("en");
+    });
     Some(Bilingual { zh: zh?, en: en? })
 }
 

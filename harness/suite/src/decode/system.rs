@@ -3,22 +3,85 @@
 use std::collections::BTreeMap;
 
 use cluster::network::NetworkKind;
+use serde_json::{Map, Value, json};
+use storefile::NODES_MAX;
 use stores::facts::Speaker;
 use util::suggest;
+use yaml::forms::{Count, Custom, Mode, parsed};
+use yaml::key::{Key, key, keys};
+use yaml::shape::{any_of, anything, described, map, object, or_nothing, pattern, text, words};
 
-use super::{misfit, programs, unknown};
+use super::forms::{TIME, Time};
+use super::{FAULTS, PROCEDURES, STEPS, SYSTEM, misfit, programs, shapes, unknown};
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan, SourceText};
 use crate::entries::{Registry, RuleBook, SystemEntry};
+use crate::etcd;
 use crate::fields::{Fields, scalar};
 use crate::model::{DataPlace, RuleUse, SystemUse};
-use crate::settings::{self, Scope, malformed};
+use crate::settings::{self, Scope};
 use crate::tree::{YamlNode, YamlValue};
-use crate::{etcd, scalars};
 
-pub(crate) use storefile::NODES_MAX;
+keys! {
+    fn system_keys;
 
-/// The default if neither the suite nor the store file sets a value.
-pub(crate) const NODES: u16 = 5;
+    /// The name of a built-in store, or the path of a store file.
+    const USE: Key<Custom> = key("use", Custom(anything)).required("use: raftkv");
+    /// How many nodes. A store file can have another default.
+    pub(super) const SIZE: Key<Count> = key("nodes", Count(1, NODES_MAX)).or("5");
+    /// How many hosts beside them, for nodes that steps add and for twins.
+    const SPARES: Key<Count> = key("spares", Count(0, NODES_MAX - 1)).or("0");
+    /// Where the nodes keep their data.
+    const DATA: Key<Mode<DataPlace>> = key("data", Mode(&[("disk", DataPlace::Disk), ("memory", DataPlace::Memory)]));
+    /// The network between nodes and clients. `kernel` can only cut links.
+    const NETWORK: Key<Mode<NetworkKind>> =
+        key("network", Mode(&[("switch", NetworkKind::Switch), ("kernel", NetworkKind::Kernel)]));
+    /// The speed of the clocks of the nodes and of the run, such as `10x`.
+    const SPEED: Key<Custom> = key("speed", Custom(|| json!({ "type": ["string", "integer"] })));
+    /// The shortest time until TCP sends a lost segment again.
+    const TCP_RETRY: Key<Time> = key("tcp-retry", TIME).or("200ms");
+    /// Protocol rules, or values for the `settings` of a store file.
+    pub(super) const RULES: Key<Custom> = key("rules", Custom(|| or_nothing(map(anything()))));
+}
+
+/// The number of nodes if neither the suite nor the store file sets one.
+pub(crate) const NODES: u16 = match u16::from_str_radix(SIZE.default.unwrap(), 10) {
+    Ok(nodes) => nodes,
+    Err(_) => panic!("the default of `nodes` is a number"),
+};
+
+/// The key among the rules that chooses the others.
+const PRESET: &str = "preset";
+
+pub(super) fn shape(registry: &Registry) -> Value {
+    let keys = [system_keys(), programs::program_keys()].concat();
+    let built_in = registry.systems.iter().map(|system| {
+        let mut keys = keys.clone();
+        keys.retain(|key| key.name != RULES.name || system.rules.is_some());
+        let mut shape = shapes::selected(&system.entry, USE.name, keys);
+        if let Some(rule_book) = &system.rules {
+            shape["properties"][RULES.name]["properties"] = rule_shapes(rule_book).into();
+            shape["properties"][RULES.name]["additionalProperties"] = false.into();
+        }
+        shape
+    });
+    let mut of_file = described("A store that a file describes.", object([keys.clone()]));
+    of_file["properties"][USE.name] = described("The path of the store file.", pattern(r"/|\.ya?ml$"));
+    any_of(built_in.chain([of_file]))
+}
+
+fn rule_shapes(rule_book: &RuleBook) -> Map<String, Value> {
+    let rule = |name: &str, values: Vec<&str>, summary: &str, default: &str| {
+        let mut shape = described(summary, if values.is_empty() { text() } else { words(&values) });
+        shape["default"] = default.into();
+        (name.to_owned(), shape)
+    };
+    let presets = rule_book.presets.iter().map(|(name, _)| name.as_str()).collect();
+    let about = "The starting set of rules. Your other rules change it.";
+    let rules = rule_book.rules.iter().map(|known| {
+        rule(&known.name, known.values.iter().map(String::as_str).collect(), &known.summary, &known.default)
+    });
+    rules.chain([rule(PRESET, presets, about, &rule_book.default_preset)]).collect()
+}
 
 /// The readable part of the system.
 #[derive(Default)]
@@ -59,37 +122,34 @@ pub(super) fn read<'v>(
     out: &mut Diagnostics,
 ) -> SystemSection<'v> {
     let mut system = SystemSection::default();
-    let needs_old = ["system", "faults", "steps", "procedures"]
+    let needs_old = [SYSTEM.name, FAULTS.name, STEPS.name, PROCEDURES.name]
         .iter()
         .filter_map(|key| suite.peek(key))
         .any(programs::mentions_old);
-    let Some(entry) = suite.require("system", "system: { use: raftkv, nodes: 5 }", out) else {
+    let Some(entry) = SYSTEM.entry(suite, out) else {
         return system;
     };
     let Some(fields) = Fields::new(&entry.value, "`system`", out) else { return system };
     let mut fields = fields.at(entry.key_place.clone());
-    let used = fields.require("use", "use: raftkv", out);
+    let used = USE.entry(&mut fields, out);
     system.entry = used.and_then(|used| lookup(&used.value, registry, out));
     system.nodes = nodes(&mut fields, system.entry, out);
     let spares = spares(&mut fields, system.nodes, out);
     system.spares = spares.unwrap_or(0);
-    let data = data(&mut fields, out);
-    let network = network(&mut fields, out);
-    let speed = fields.take("speed").map_or(Some(1), |entry| {
-        let text = &scalar(&entry.value, "a speed such as `10x`", out)?.text;
-        speed(text).map_err(|error| out.push(malformed(entry.value.place.clone(), "speed", text, error))).ok()
-    });
-    let tcp_retry_ns =
-        super::time(&mut fields, "tcp-retry", Some("0s"), out).map(|time| time.ns).filter(|ns| *ns > 0);
+    let data = DATA.read(&mut fields, out);
+    let network = NETWORK.read(&mut fields, out);
+    let speed = SPEED.take(&mut fields).and_then(|entry| parsed(entry, "a speed such as `10x`", speed, out));
+    // The declared default is that of the kernel, which needs no setting.
+    let tcp_retry_ns = TCP_RETRY.read(&mut fields, out).map(|time| time.ns).filter(|ns| *ns > 0);
     let rules = rules(&mut fields, system.entry, sets, out);
     let programs = programs::read(&mut fields, (system.entry, needs_old), &system.scope(), out);
     let Some(known) = system.entry else { return system };
     let read = settings::read(known.entry.settings, &mut fields, &system.scope(), out);
     fields.finish(out);
-    let (Some(read), Some(nodes), Some(data), Some(rules)) = (read, system.nodes, data, rules) else {
+    let (Some(read), Some(nodes), Some(rules)) = (read, system.nodes, rules) else {
         return system;
     };
-    let (Some(spares), Some(network), Some((programs, program))) = (spares, network, programs) else {
+    let (Some(spares), Some((programs, program))) = (spares, programs) else {
         return system;
     };
     let name = known.entry.name.to_owned();
@@ -136,49 +196,15 @@ fn lookup<'v>(node: &YamlNode, registry: &'v Registry, out: &mut Diagnostics) ->
 }
 
 fn nodes(fields: &mut Fields<'_>, store: Option<&SystemEntry>, out: &mut Diagnostics) -> Option<u16> {
-    let Some(entry) = fields.take("nodes") else {
-        return store.and_then(|store| store.facts.sizes.first().copied()).or(Some(NODES));
-    };
-    let text = &scalar(&entry.value, "a number of nodes", out)?.text;
-    match scalars::count(text, store.map_or(1, |store| store.facts.nodes_min().into()), NODES_MAX) {
-        Ok(nodes) => u16::try_from(nodes).ok(),
-        Err(error) => {
-            out.push(malformed(entry.value.place.clone(), "nodes", text, error));
-            None
-        }
-    }
+    let usual = store.and_then(|store| store.facts.sizes.first().copied()).unwrap_or(NODES);
+    let form = Count(store.map_or(1, |store| store.facts.nodes_min().into()), NODES_MAX);
+    Key { form, ..SIZE }.read_or(fields, usual.into(), out)?.try_into().ok()
 }
 
 /// Hosts for nodes that come later.
 fn spares(fields: &mut Fields<'_>, nodes: Option<u16>, out: &mut Diagnostics) -> Option<u16> {
-    let Some(entry) = fields.take("spares") else { return Some(0) };
-    let text = &scalar(&entry.value, "a number of hosts", out)?.text;
-    let most = NODES_MAX.saturating_sub(u64::from(nodes.unwrap_or(0)));
-    match scalars::count(text, 0, most) {
-        Ok(spares) => u16::try_from(spares).ok(),
-        Err(error) => {
-            out.push(malformed(entry.value.place.clone(), "spares", text, error));
-            None
-        }
-    }
-}
-
-fn data(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<DataPlace> {
-    let Some(entry) = fields.take("data") else { return Some(DataPlace::Disk) };
-    let text = &scalar(&entry.value, "`disk` or `memory`", out)?.text;
-    settings::word(&entry.value, text, &["disk", "memory"], "data", out).map(|word| match word {
-        "memory" => DataPlace::Memory,
-        _ => DataPlace::Disk,
-    })
-}
-
-fn network(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<NetworkKind> {
-    let Some(entry) = fields.take("network") else { return Some(NetworkKind::Switch) };
-    let text = &scalar(&entry.value, "`switch` or `kernel`", out)?.text;
-    settings::word(&entry.value, text, &["switch", "kernel"], "network", out).map(|word| match word {
-        "kernel" => NetworkKind::Kernel,
-        _ => NetworkKind::Switch,
-    })
+    let form = Count(0, NODES_MAX.saturating_sub(u64::from(nodes.unwrap_or(0))));
+    Key { form, ..SPARES }.read_or_default(fields, out)?.try_into().ok()
 }
 
 /// The outer `None` stands for rules that could not be read, the inner one for a system that has none.
@@ -189,7 +215,7 @@ fn rules(
     out: &mut Diagnostics,
 ) -> Option<Option<RuleUse>> {
     let before = out.len();
-    let given = fields.take("rules");
+    let given = RULES.take(fields);
     let system = system?;
     // The bundled stores have protocol rules and presets. A store file has settings.
     let noun = if system.facts.speaker == Speaker::BuiltIn { RULE } else { "setting" };
@@ -270,7 +296,7 @@ fn rule(
         rule_book.rules.iter().any(|rule| rule.name == name && rule.form == stores::described::ANY_TEXT);
     let expanded = stores::environment::expand(value);
     let value = if is_open { value } else { &expanded };
-    if name == "preset" {
+    if name == PRESET {
         let presets: Vec<&str> = rule_book.presets.iter().map(|(preset, _)| preset.as_str()).collect();
         if presets.contains(&value) {
             rules.preset = value.to_owned();
@@ -281,7 +307,7 @@ fn rule(
     }
     let Some(known) = rule_book.rules.iter().find(|rule| rule.name == name) else {
         let mut names: Vec<&str> = rule_book.rules.iter().map(|rule| rule.name.as_str()).collect();
-        names.extend((noun == RULE).then_some("preset"));
+        names.extend((noun == RULE).then_some(PRESET));
         out.push(unknown(&text.name_place, noun, name, &names));
         return;
     };

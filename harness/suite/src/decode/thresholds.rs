@@ -1,10 +1,13 @@
 //! `thresholds:` bounds on what was measured.
 
+use serde_json::Value;
 use util::suggest;
+use yaml::key::KeyDoc;
+use yaml::shape::{object, one_or_more, pattern};
 
 use super::faults::SectionPresence;
 use super::steps::HasSteps;
-use super::unknown;
+use super::{THRESHOLDS, shapes, unknown};
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use crate::entries::{MeasureEntry, Registry, Unit};
 use crate::fields::{Fields, items, scalar};
@@ -22,6 +25,24 @@ pub(crate) struct Bound {
 /// The measure that a suite without faults is not held to.
 const OF_FAULTS: crate::entries::CountCeiling = crate::entries::CountCeiling::Faults;
 
+pub(super) fn shape(registry: &Registry) -> Value {
+    let value = |unit: &Unit| match unit {
+        Unit::Number => "[0-9]+",
+        Unit::Time => shapes::DURATION,
+        Unit::Ratio => r"[0-9.]+%?",
+        Unit::Bytes => shapes::SIZE,
+    };
+    let key = |measure: &MeasureEntry| {
+        let bounds =
+            measure.aggregates.iter().map(|(name, unit)| format!("{name} *(>=|<=|==|>|<) *{}", value(unit)));
+        let bound = pattern(&format!("^({})$", Vec::from_iter(bounds).join("|")));
+        let mut key = KeyDoc::new(measure.name, one_or_more(bound), measure.summary);
+        key.default = measure.default;
+        key
+    };
+    object([registry.measures.iter().map(key).collect()])
+}
+
 pub(super) fn read(
     suite: &mut Fields<'_>,
     scripted: HasSteps,
@@ -32,7 +53,7 @@ pub(super) fn read(
     let before = out.len();
     let mut bounds = Vec::new();
     let mut given: Vec<&str> = Vec::new();
-    if let Some(entry) = suite.take("thresholds") {
+    if let Some(entry) = THRESHOLDS.take(suite) {
         let YamlValue::Map(entries) = &entry.value.value else {
             let message =
                 format!("`thresholds` is a map from measures to bounds, not {}", entry.value.kind());

@@ -1,13 +1,18 @@
 //! `workload:` what the clients do, how many they are, and how fast.
 
-use checker::params::Params;
+use checker::params::{Params, SettingType};
 use script::model::Script;
+use serde_json::{Value, json};
 use stores::isolation::TransactionOptions;
 use util::suggest;
+use yaml::forms::{Count, Custom};
+use yaml::key::{Derived, Form, Key, Read, key, keys};
+use yaml::shape::{any_of, anything, described, either, some};
 
+use super::forms::{Time, Timed};
 use super::steps::HasSteps;
 use super::system::SystemSection;
-use super::{Timed, known, misfit, unknown};
+use super::{Section, WORKLOAD, misfit, shapes, unknown};
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan, StoreLack};
 use crate::entries::{Registry, WorkloadEntry};
 use crate::fields::{Fields, items, scalar};
@@ -16,18 +21,42 @@ use crate::scalars;
 use crate::settings::{self, malformed};
 use crate::tree::MapEntry;
 
-/// The most clients.
-pub(crate) const CLIENTS_MAX: u64 = workloads::CLIENTS_MAX as u64;
-/// The default number of clients.
-pub(crate) const CLIENTS: usize = 10;
-/// The default rate, in operations per second.
-pub(crate) const RATE: f64 = 400.0;
-/// The default `op-timeout`.
-pub(crate) const OP_TIMEOUT: &str = "1s";
+keys! {
+    fn workload_keys(registry: &Registry);
+
+    /// The name of the workload.
+    const KIND: Key<Custom> = key("kind", Custom(anything)).required("kind: register");
+    /// How many clients.
+    const CLIENTS: Key<Count> = key("clients", Count(1, workloads::CLIENTS_MAX as u64)).or("10");
+    /// Operations per second over all clients, or `max` for as many as they can.
+    const RATE: Key<RateOrMax> = key("rate", RateOrMax).or("400/s");
+    /// The longest that one call may take until its outcome is unknown.
+    pub(super) const OP_TIMEOUT: Key<Time> = key("op-timeout", Time::above_zero("1s", "every call would time out")).or("1s");
+    /// Further workloads, which share the clients.
+    const ALSO: Section = key("also", Derived(further_shape));
+}
+
+pub(super) fn shape(registry: &Registry) -> Value {
+    let keys = workload_keys(registry);
+    any_of(registry.workloads.iter().map(|WorkloadEntry { entry, .. }| {
+        let mut keys = keys.clone();
+        keys.retain(|key| key.name != ALSO.name || workloads::takes_further_kinds(entry.name));
+        shapes::selected(entry, KIND.name, keys)
+    }))
+}
+
+fn further_shape(registry: &Registry) -> Value {
+    let further = workloads::further_kinds().filter_map(|kind| registry.workload(kind));
+    some(described(
+        "A further workload.",
+        any_of(further.flat_map(|one| shapes::named(&one.entry, Vec::new()))),
+    ))
+}
+
 /// The functions that change nothing.
 const READS: [&str; 2] = ["read", "members"];
 /// The word for no limit on the rate.
-pub(crate) const RATE_MAX: &str = "max";
+const RATE_MAX: &str = "max";
 
 /// How fast the clients are.
 pub(crate) struct Rate {
@@ -116,16 +145,16 @@ pub(super) fn read<'v>(
 ) -> WorkloadSection<'v> {
     let mut workload = WorkloadSection::default();
     let given = match scripted {
-        HasSteps::Yes => suite.take("workload"),
-        HasSteps::No => suite.require("workload", "workload: { kind: register }", out),
+        HasSteps::Yes => WORKLOAD.take(suite),
+        HasSteps::No => WORKLOAD.require(suite, "workload: { kind: register }", out),
     };
     let Some(entry) = given else { return workload };
     let Some(fields) = Fields::new(&entry.value, "`workload`", out) else { return workload };
     let mut fields = fields.at(entry.key_place.clone());
-    let kind = fields.require("kind", "kind: register", out);
-    workload.clients = clients(&mut fields, out);
-    workload.rate = rate(&mut fields, out);
-    workload.op_timeout = op_timeout(&mut fields, out);
+    let kind = KIND.entry(&mut fields, out);
+    workload.clients = CLIENTS.read_or_default(&mut fields, out).map(|clients| clients as usize);
+    workload.rate = RATE.read_or_default(&mut fields, out);
+    workload.op_timeout = OP_TIMEOUT.read_or_default(&mut fields, out);
     let Some(kind) = kind else { return workload };
     let Some(name) = scalar(&kind.value, "the name of a workload", out).map(|scalar| &scalar.text) else {
         return workload;
@@ -137,7 +166,8 @@ pub(super) fn read<'v>(
     };
     workload.entry = Some(found);
     let read = settings::read(found.entry.settings, &mut fields, &system.scope(), out);
-    let also = fields.take("also").map(|also| workload.read_further(also, scripted, system, registry, out));
+    let also =
+        ALSO.take(&mut fields).map(|also| workload.read_further(also, scripted, system, registry, out));
     fields.finish(out);
     let (Some(read), Some(clients)) = (read, workload.clients) else { return workload };
     check_calls(found, &read, clients, system, &kind.value.place, out);
@@ -182,54 +212,24 @@ fn refuse_options_without_sql(
     }
 }
 
-fn clients(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<usize> {
-    let Some(entry) = fields.take("clients") else { return Some(CLIENTS) };
-    let text = &scalar(&entry.value, "a number of clients", out)?.text;
-    match scalars::count(text, 1, CLIENTS_MAX) {
-        Ok(clients) => usize::try_from(clients).ok(),
-        Err(error) => {
-            out.push(malformed(entry.value.place.clone(), "clients", text, error));
-            None
-        }
+struct RateOrMax;
+
+impl Form for RateOrMax {
+    fn shape(&self) -> Value {
+        either(json!({ "const": RATE_MAX }), shapes::of_type(SettingType::Rate))
     }
 }
 
-fn rate(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Rate> {
-    let Some(entry) = fields.take("rate") else {
-        return Some(Rate { per_second: Some(RATE) });
-    };
-    let place = entry.value.place.clone();
-    let text = &scalar(&entry.value, "a rate such as `400/s`, or `max`", out)?.text;
-    if text == RATE_MAX {
-        return Some(Rate { per_second: None });
-    }
-    match scalars::rate(text) {
-        Ok(rate) => Some(Rate { per_second: Some(rate) }),
-        Err(error) => {
-            out.push(
-                malformed(place, "rate", text, error).help("`max` stands for as many as the clients can"),
-            );
-            None
-        }
-    }
-}
+impl Read for RateOrMax {
+    type Value = Rate;
 
-fn op_timeout(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Timed> {
-    let Some(entry) = fields.take("op-timeout") else {
-        return Some(Timed { ns: known(OP_TIMEOUT), place: fields.place().clone() });
-    };
-    let place = entry.value.place.clone();
-    let text = &scalar(&entry.value, "a duration such as `1s`", out)?.text;
-    match scalars::duration(text) {
-        Ok(0) => {
-            out.push(Diagnostic::new(place, "`op-timeout` cannot be 0").label("every call would time out"));
-            None
-        }
-        Ok(ns) => Some(Timed { ns, place }),
-        Err(error) => {
-            out.push(malformed(place, "op-timeout", text, error));
-            None
-        }
+    fn read(&self, entry: &MapEntry, out: &mut Diagnostics) -> Option<Rate> {
+        let text = &scalar(&entry.value, "a rate such as `400/s`, or `max`", out)?.text;
+        let rate = (text != RATE_MAX).then(|| scalars::rate(text)).transpose().map_err(|error| {
+            let mistake = malformed(entry.value.place.clone(), &entry.key, text, error);
+            out.push(mistake.help("`max` stands for as many as the clients can"));
+        });
+        Some(Rate { per_second: rate.ok()? })
     }
 }
 

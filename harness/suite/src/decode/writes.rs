@@ -1,7 +1,7 @@
 //! Reads `fill`, `burst` and `pause-writes` in `faults: steps`.
 
 use super::system::SystemSection;
-use crate::audit::AUDIT;
+use super::{AUDIT, FAULTS};
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::fields::{Fields, items};
 use crate::settings;
@@ -45,9 +45,9 @@ pub(super) fn read(
 
 /// Reports a suite that has this step, and no audit.
 pub(super) fn demand_audit(suite: &YamlNode, step: WritesStep, out: &mut Diagnostics) {
-    let steps = suite.entry("faults").and_then(|faults| faults.value.entry("steps"));
+    let steps = FAULTS.of(suite).and_then(|faults| faults.value.entry("steps"));
     let entry = steps.and_then(|steps| items(&steps.value).iter().find_map(|item| item.entry(step.name())));
-    if let Some(entry) = entry.filter(|_| suite.entry(AUDIT).is_none()) {
+    if let Some(entry) = entry.filter(|_| AUDIT.of(suite).is_none()) {
         let message = format!("`{}` works on the keys of the audit, and this suite has none", step.name());
         out.push(Diagnostic::new(entry.key_place.clone(), message).help("add `audit: {}` to the suite"));
     }

@@ -1,5 +1,9 @@
 //! The schema against suites: what the reader accepts is valid, and what a schema can refuse is not.
 
+use std::cell::RefCell;
+use std::collections::HashMap;
+
+use regex::Regex;
 use serde_json::{Value, json};
 
 use super::reading::{PARTITION, accept};
@@ -30,13 +34,19 @@ pub(super) fn yaml(source: &str) -> Value {
     json_of(&node)
 }
 
-/// Where `value` breaks `schema`: the part of JSON Schema that the generated schema uses, patterns apart, of which only that
-/// of templates is looked at.
+fn matches(pattern: &str, text: &str) -> bool {
+    thread_local!(static COMPILED: RefCell<HashMap<String, Regex>> = RefCell::default());
+    COMPILED.with_borrow_mut(|compiled| {
+        compiled.entry(pattern.to_owned()).or_insert_with(|| Regex::new(pattern).unwrap()).is_match(text)
+    })
+}
+
+/// Where `value` breaks `schema`: the part of JSON Schema that the generated schema uses.
 pub(super) fn invalid(schema: &Value, value: &Value, path: &str) -> Option<String> {
-    let template =
-        schema.get("pattern").and_then(Value::as_str).is_some_and(|pattern| pattern.contains(r"\{\{"));
-    if template && !value.as_str().is_some_and(|text| text.contains("${{")) {
-        return Some(format!("{path}: {value} is no template"));
+    if let (Some(pattern), Some(text)) = (schema["pattern"].as_str(), value.as_str())
+        && !matches(pattern, text)
+    {
+        return Some(format!("{path}: {value} does not match {pattern}"));
     }
     if let Some(allowed) = schema.get("const").filter(|allowed| *allowed != value) {
         return Some(format!("{path}: {value} is not {allowed}"));
@@ -120,6 +130,59 @@ fn the_built_in_rules_are_valid() {
 }
 
 #[test]
+fn each_suite_of_steps_can_have_conditions() {
+    let schema = schema(&registry());
+    let steps =
+        "steps: [{ kill: n1, only-if: keeps, unless: [disks, term], optional: one-of, worst-case: true }]";
+    let situation = "situation: { en: A crash., zh: 崩溃。 }";
+    for body in [
+        format!("system: {{ use: raftkv }}\nneeds: term\n{steps}"),
+        format!("system: {{ use: raftkv }}\nmatrix: [{{ cell: a, expect: safe, needs: [term], {steps} }}]"),
+        format!(
+            "scenario: {{ topic: nodes, en: A, zh: B }}\nmatrix: [{{ cell: a, {situation}, needs: term, {steps} }}]"
+        ),
+        format!("rules: {{ a: {{ says: A, must: B, needs: term, {steps} }} }}"),
+    ] {
+        let check = |body: &str| invalid(&schema, &yaml(&format!("version: 1\nname: a\n{body}")), "suite");
+        assert_eq!(check(&body), None);
+        for (from, to) in
+            [("one-of", "maybe"), ("case: true", "case: 1"), ("only-if", "only"), ("needs", "need")]
+        {
+            assert!(check(&body.replace(from, to)).is_some(), "{to} is valid in {body}");
+        }
+    }
+}
+
+#[test]
+fn a_duration_can_be_written_in_failovers() {
+    let schema = schema(&registry());
+    for (from, to, is_valid) in [
+        ("duration: 30s", "duration: 20 failovers", true),
+        ("duration: 30s", "duration: failovers", false),
+        ("every: 2s..5s", "every: 1 failover 500ms..2.5 failovers", true),
+        ("every: 2s..5s", "every: 1..2 failovers", false),
+        ("for: 1s..3s", "for: 2 failovers", true),
+        ("max<8s", "max<8 failovers", true),
+    ] {
+        assert!(PARTITION.contains(from), "{from} does not occur");
+        let mistake = invalid(&schema, &yaml(&PARTITION.replace(from, to)), "suite");
+        assert_eq!(mistake.is_none(), is_valid, "{to}: {mistake:?}");
+    }
+}
+
+/// A key that is taken by its bare name would be missing from the schema. Only the arguments of verbs are read like that.
+#[test]
+fn the_reader_takes_only_declared_keys() {
+    let sources = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
+    let sections = sources.join("decode").read_dir().unwrap().map(|entry| entry.unwrap().path());
+    let others = ["decode/steps/mod.rs", "decode/steps/flow.rs", "scenario/outline.rs"];
+    for file in sections.filter(|path| path.is_file()).chain(others.map(|name| sources.join(name))) {
+        let code = std::fs::read_to_string(&file).unwrap().replace([' ', '\n'], "");
+        assert!(!code.contains(".take(\"") && !code.contains(".require(\""), "{}", file.display());
+    }
+}
+
+#[test]
 fn what_the_reader_accepts_is_valid() {
     let schema = schema(&registry());
     let short =
@@ -155,9 +218,7 @@ fn what_a_schema_can_refuse_is_refused() {
     ] {
         let broken = PARTITION.replace(from, to);
         assert_ne!(broken, PARTITION, "{from} does not occur");
-        if to != "8" && !to.starts_with("max") {
-            assert!(invalid(&schema, &yaml(&broken), "suite").is_some(), "{to} is valid");
-        }
+        assert!(invalid(&schema, &yaml(&broken), "suite").is_some(), "{to} is valid");
     }
 }
 

@@ -4,12 +4,13 @@ use script::check::demand;
 use script::expr::{Text, Type, WORDS};
 use script::model::Nodes;
 use script::parse::{self, ParseError};
-use util::suggest;
+use yaml::forms::chosen;
 
+use super::super::forms::Time;
 use super::Reader;
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use crate::fields::{Fields, items, scalar};
-use crate::settings::{malformed, word};
+use crate::settings::malformed;
 use crate::tree::{Quoting, YamlNode, YamlScalar, YamlValue};
 use crate::{lacks, scalars};
 
@@ -31,19 +32,11 @@ pub(super) fn is_name(text: &str) -> Result<(), String> {
     Ok(())
 }
 
+/// The form of the durations in steps.
+pub(super) const DURATION: Time = Time::above_zero("300ms", "");
+
 pub(super) fn duration(node: &YamlNode, name: &str, out: &mut Diagnostics) -> Option<u64> {
-    let text = &scalar(node, "a duration such as `300ms`", out)?.text;
-    match scalars::duration(text) {
-        Ok(0) => {
-            out.push(Diagnostic::new(node.place.clone(), format!("`{name}` cannot be 0")));
-            None
-        }
-        Ok(ns) => Some(ns),
-        Err(error) => {
-            out.push(malformed(node.place.clone(), name, text, error));
-            None
-        }
-    }
+    DURATION.parse(node, name, out).map(|time| time.ns)
 }
 
 pub(super) fn count(node: &YamlNode, name: &str, least: u64, out: &mut Diagnostics) -> Option<u64> {
@@ -65,7 +58,7 @@ pub(super) fn required<'n, T>(
 }
 
 /// A key that a verb may have, and what `read` makes of its value; `None` only for a value that is wrong.
-pub(crate) fn possible<'n, T>(
+pub(super) fn possible<'n, T>(
     fields: &mut Fields<'n>,
     key: &'static str,
     absent: T,
@@ -79,7 +72,7 @@ pub(crate) fn possible<'n, T>(
 }
 
 /// A key whose value is one of some words.
-pub(crate) fn one_of<T: Copy, const N: usize>(
+pub(super) fn one_of<T: Copy, const N: usize>(
     fields: &mut Fields<'_>,
     key: &'static str,
     absent: T,
@@ -96,10 +89,7 @@ pub(crate) fn choice<T: Copy, const N: usize>(
     words: [(&'static str, T); N],
     out: &mut Diagnostics,
 ) -> Option<T> {
-    let names = words.map(|(name, _)| name);
-    let text = &scalar(node, &suggest::one_of(&names), out)?.text;
-    let found = word(node, text, &names, key, out)?;
-    words.into_iter().find(|(name, _)| *name == found).map(|(_, value)| value)
+    chosen(node, key, &words, out)
 }
 
 /// The keys of operations after which a value stands.

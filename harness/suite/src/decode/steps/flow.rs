@@ -7,7 +7,8 @@ use script::model::{ScriptStep, Verb};
 use util::suggest;
 
 use super::super::{moments, unknown};
-use super::args::{count, duration, is_name};
+use super::args::{count, is_name};
+use super::keys::{DO, ELSE, FOR, THEN, UNTIL, WITH};
 use super::{CALLS_MAX, Given, Reader};
 use crate::diagnostics::{Diagnostic, Diagnostics, ExpectedKind};
 use crate::fields::{Fields, scalar};
@@ -67,17 +68,14 @@ impl<'r, 'n> Reader<'r, 'n> {
             None => (self.condition(given.value, out), None),
         };
         // A moment does not last, so `for` is no key beside it.
-        let hold_ns = match moment.is_none().then(|| beside.take("for")).flatten() {
-            None => Some(0),
-            Some(entry) => duration(&entry.value, "for", out),
-        };
+        let hold_ns = moment.is_none().then(|| FOR.read(beside, out)).flatten().map_or(0, |time| time.ns);
         let before = self.names.clone();
         self.names.bindings.extend(moment.map(|_| (ACTOR.to_owned(), Type::Node)));
-        let then = match beside.take("then") {
+        let then = match THEN.take(beside) {
             None => Some(Vec::new()),
             Some(entry) => self.steps(&entry.value, out),
         };
-        let otherwise = match beside.take("else") {
+        let otherwise = match ELSE.take(beside) {
             // Without it the run ends, so that what `then` sets is set.
             None => {
                 if then.as_ref().is_some_and(|then| !then.is_empty()) {
@@ -96,7 +94,7 @@ impl<'r, 'n> Reader<'r, 'n> {
             }
         };
         let moment = moment.map_or(Some(None), |moment| moment.map(Some))?;
-        Some(Verb::Wait { until: until?, moment, hold_ns: hold_ns?, then: then?, otherwise: otherwise? })
+        Some(Verb::Wait { until: until?, moment, hold_ns, then: then?, otherwise: otherwise? })
     }
 
     pub(super) fn assert(
@@ -116,10 +114,10 @@ impl<'r, 'n> Reader<'r, 'n> {
     ) -> Option<Verb> {
         let condition = self.condition(given.value, out);
         let before = self.names.clone();
-        let then = beside.require("then", "then: [...]", out);
+        let then = THEN.require(beside, "then: [...]", out);
         let then = then.and_then(|entry| self.steps(&entry.value, out));
         let fulfilled = std::mem::replace(&mut self.names, before);
-        let otherwise = match beside.take("else") {
+        let otherwise = match ELSE.take(beside) {
             None => Some(Vec::new()),
             Some(entry) => self.steps(&entry.value, out),
         };
@@ -174,7 +172,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     }
 
     fn body(&mut self, beside: &mut Fields<'n>, out: &mut Diagnostics) -> Option<Vec<ScriptStep>> {
-        let body = beside.require("do", "do: [...]", out)?;
+        let body = DO.require(beside, "do: [...]", out)?;
         self.steps(&body.value, out)
     }
 
@@ -186,7 +184,7 @@ impl<'r, 'n> Reader<'r, 'n> {
     ) -> Option<Verb> {
         let times = count(given.value, "repeat", 1, out);
         let steps = self.body(beside, out);
-        let until = match beside.take("until") {
+        let until = match UNTIL.take(beside) {
             None => Some(None),
             Some(entry) => self.condition(&entry.value, out).map(Some),
         };
@@ -247,7 +245,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         out: &mut Diagnostics,
     ) -> Option<Verb> {
         let name = scalar(given.value, "the name of a procedure", out)?.text.as_str();
-        let given_args = beside.take("with");
+        let given_args = WITH.take(beside);
         let Some((known, procedure)) = self.procedures.get_key_value(name).map(|(k, p)| (*k, p.clone()))
         else {
             let known: Vec<&str> = self.procedures.keys().copied().collect();

@@ -8,37 +8,36 @@ mod args;
 mod edits;
 mod elect;
 mod flow;
+pub(super) mod keys;
 mod network;
 mod operations;
 mod orders;
 mod processes;
-mod rule;
+pub(crate) mod rule;
 mod timers;
 mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub(crate) use args::{choice, one_of, possible};
+pub(crate) use args::choice;
 use events::{EventKind, EventKinds};
+use keys::{
+    ATTEMPTS, BESIDE, BODY, FINISH, LABEL, LIMIT, MISSED, NOTE, OP_TIMEOUT, PROCEDURES, RULE, STEPS, TAKES,
+    WITHIN,
+};
 use nemesis::faults::TWO_NAMES;
 use script::check::{CheckContext, NameScope};
 use script::expr::Function;
-use script::model::{Finish, Script, ScriptStep, Verb};
+use script::model::{Script, ScriptStep, Verb};
 use util::suggest;
 
 use super::system::SystemSection;
-use super::time;
+use super::{DURATION, FAULTS};
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use crate::entries::Registry;
 use crate::fields::{Fields, scalar};
 use crate::tree::{MapEntry, YamlNode, YamlValue};
 
-/// How long a wait may take where the suite says nothing.
-pub(crate) const WITHIN: &str = "5s";
-/// How long the operations of steps may take where the suite says nothing.
-pub(crate) const OP_TIMEOUT: &str = "1s";
-/// The most runs of a scenario that is missed.
-pub(crate) const ATTEMPTS_MAX: u64 = 10;
 /// How deep procedures may call one another.
 const CALLS_MAX: usize = 16;
 /// The most steps of a suite, procedures put in their places.
@@ -69,10 +68,7 @@ impl Steps {
 
 /// Whether the file has steps.
 pub(super) fn scripted(root: &YamlNode) -> HasSteps {
-    match &root.value {
-        YamlValue::Map(entries) if entries.iter().any(|entry| entry.key == "steps") => HasSteps::Yes,
-        _ => HasSteps::No,
-    }
+    if STEPS.of(root).is_some() { HasSteps::Yes } else { HasSteps::No }
 }
 
 pub(super) fn read(
@@ -82,16 +78,16 @@ pub(super) fn read(
     registry: &Registry,
     out: &mut Diagnostics,
 ) -> Steps {
-    let (Some(entry), HasSteps::Yes) = (suite.take("steps"), scripted) else {
+    let (Some(entry), HasSteps::Yes) = (STEPS.take(suite), scripted) else {
         return Steps { value: Some(None) };
     };
     let before = out.len();
-    let procedures = suite.take("procedures").map(|entry| procedures(entry, out)).unwrap_or_default();
-    let within = time(suite, "within", Some(WITHIN), out);
-    let op_timeout = time(suite, "op-timeout", Some(OP_TIMEOUT), out);
-    let finish = finish(suite, out);
-    let attempts = suite.take("attempts").and_then(|entry| attempts(&entry.value, out));
-    let rule = suite.take("rule").and_then(|entry| rule::read(entry, registry, out));
+    let procedures = PROCEDURES.take(suite).map(|entry| procedures(entry, out)).unwrap_or_default();
+    let within = WITHIN.read_or_default(suite, out);
+    let op_timeout = OP_TIMEOUT.read_or_default(suite, out);
+    let finish = FINISH.read(suite, out);
+    let attempts = ATTEMPTS.read(suite, out);
+    let rule = RULE.take(suite).and_then(|entry| rule::read(entry, registry, out));
     let mut steps = Steps { value: None };
     let mut reader = Reader::new(system, registry, procedures);
     let read = reader.steps(&entry.value, out);
@@ -99,7 +95,7 @@ pub(super) fn read(
         out.push(Diagnostic::new(entry.key_place.clone(), "a scenario without a step does nothing"));
     }
     reader.uncalled(out);
-    if let (Some(read), Some(within), Some(op_timeout), Some(finish)) = (read, within, op_timeout, finish)
+    if let (Some(read), Some(within), Some(op_timeout)) = (read, within, op_timeout)
         && out.len() == before
     {
         let op_timeout_ns = op_timeout.ns.max(1_000_000);
@@ -127,9 +123,9 @@ pub(super) fn has_first_start_faults(root: &YamlNode) -> bool {
             _ => false,
         }
     };
-    match root.entry("faults").map(|faults| faults.value.entries()) {
+    match FAULTS.of(root).map(|faults| faults.value.entries()) {
         Some([only]) => {
-            only.key == "steps" && crate::fields::items(&only.value).iter().all(is_of_first_start)
+            only.key == STEPS.name && crate::fields::items(&only.value).iter().all(is_of_first_start)
         }
         _ => false,
     }
@@ -138,8 +134,8 @@ pub(super) fn has_first_start_faults(root: &YamlNode) -> bool {
 /// Refuses what stands beside steps and has no meaning there.
 pub(super) fn refuse(root: &YamlNode, out: &mut Diagnostics) {
     let YamlValue::Map(entries) = &root.value else { return };
-    for entry in entries.iter().filter(|entry| matches!(entry.key.as_str(), "faults" | "duration")) {
-        if entry.key == "faults" && has_first_start_faults(root) {
+    for entry in entries.iter().filter(|entry| [FAULTS.name, DURATION.name].contains(&entry.key.as_str())) {
+        if entry.key == FAULTS.name && has_first_start_faults(root) {
             continue;
         }
         let message = format!("a suite with `steps` has no `{}`", entry.key);
@@ -151,22 +147,6 @@ pub(super) fn refuse(root: &YamlNode, out: &mut Diagnostics) {
         };
         out.push(Diagnostic::new(entry.key_place.clone(), message).label("remove this").help(help));
     }
-}
-
-fn attempts(node: &YamlNode, out: &mut Diagnostics) -> Option<u64> {
-    let text = &scalar(node, "a whole number", out)?.text;
-    crate::scalars::count(text, 1, ATTEMPTS_MAX)
-        .map_err(|error| out.push(crate::settings::malformed(node.place.clone(), "attempts", text, error)))
-        .ok()
-}
-
-fn finish(suite: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Finish> {
-    let Some(entry) = suite.take("finish") else { return Some(Finish::Heal) };
-    let text = &scalar(&entry.value, "`heal` or `as-is`", out)?.text;
-    crate::settings::word(&entry.value, text, &["heal", "as-is"], "finish", out).map(|word| match word {
-        "as-is" => Finish::AsIs,
-        _ => Finish::Heal,
-    })
 }
 
 #[derive(Clone)]
@@ -187,10 +167,10 @@ fn procedures<'n>(entry: &'n MapEntry, out: &mut Diagnostics) -> BTreeMap<&'n st
 
 fn procedure<'n>(entry: &'n MapEntry, out: &mut Diagnostics) -> Option<Procedure<'n>> {
     let mut fields = Fields::new(&entry.value, format!("`{}`", entry.key), out)?.at(entry.key_place.clone());
-    let takes = fields.take("takes").map_or(&[][..], |takes| crate::fields::items(&takes.value));
+    let takes = TAKES.take(&mut fields).map_or(&[][..], |takes| crate::fields::items(&takes.value));
     let takes: Option<Vec<&str>> =
         takes.iter().map(|node| Some(scalar(node, "the name of an argument", out)?.text.as_str())).collect();
-    let steps = fields.require("steps", "steps: [{ campaign: node }]", out);
+    let steps = BODY.entry(&mut fields, out);
     fields.finish(out);
     Some(Procedure { takes: takes?, steps: &steps?.value, place: &entry.key_place })
 }
@@ -223,10 +203,6 @@ struct Given<'n> {
 /// Reads what stands after a verb.
 type ReadVerb<'r, 'n> =
     fn(&mut Reader<'r, 'n>, &Given<'n>, &mut Fields<'n>, &mut Diagnostics) -> Option<Verb>;
-
-/// Keys that stand beside a verb.
-pub const BESIDE: [&str; 10] =
-    ["label", "note", "missed", "within", "for", "then", "else", "do", "until", "with"];
 
 /// All verbs, in the order of the page, with a sentence and an example.
 pub(crate) const VERBS: &[(&str, &str)] = &[
@@ -420,14 +396,9 @@ impl<'r, 'n> Reader<'r, 'n> {
         let before = out.len();
         let mut fields = Fields::new(node, "this step", out)?.at(given.place.clone());
         fields.take(given.verb).or_else(|| fields.take(nemesis::faults::registry_name(given.verb)));
-        let label = fields.take("label").and_then(|entry| self.fresh(&entry.value, "a label", out));
-        let [note, missed] = ["note", "missed"].map(|key| {
-            fields.take(key).and_then(|entry| Some(scalar(&entry.value, "a sentence", out)?.text.clone()))
-        });
-        let within_ns = match fields.take("within") {
-            None => None,
-            Some(entry) => Some(args::duration(&entry.value, "within", out)?),
-        };
+        let label = LABEL.take(&mut fields).and_then(|entry| self.fresh(&entry.value, "a label", out));
+        let [note, missed] = [NOTE, MISSED].map(|key| key.read(&mut fields, out));
+        let within_ns = LIMIT.read(&mut fields, out).map(|time| time.ns);
         let verb = if verbs().contains(&given.verb) {
             reader_of(given.verb)(self, &given, &mut fields, out)
         } else {

@@ -11,6 +11,7 @@ use vocabulary::lease;
 
 use super::super::{named, unknown};
 use super::args::{choice, duration, one_of, possible, required};
+use super::keys::FOR;
 use super::orders::LONG;
 use super::{Given, Reader};
 use crate::diagnostics::{Diagnostic, Diagnostics};
@@ -72,7 +73,7 @@ impl<'r, 'n> Reader<'r, 'n> {
         out: &mut Diagnostics,
     ) -> Option<Verb> {
         let fields = self.map(given, out)?;
-        let pending_ns = possible(beside, "for", PENDING_NS, out, |node, out| duration(node, "for", out))?;
+        let pending_ns = FOR.read(beside, out).map_or(PENDING_NS, |time| time.ns);
         let (operation, fields) = self.operation_of(given.verb, fields, RunMode::Foreground, out);
         fields.finish(out);
         let mut operation = operation?;

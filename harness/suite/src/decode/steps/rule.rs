@@ -2,9 +2,12 @@
 
 use script::model::Verb;
 use script::rule::Rule;
+use yaml::forms::{Custom, Flag};
+use yaml::key::{Key, key, keys};
+use yaml::shape::{self, some};
 
 use super::super::unknown;
-use super::args::{one_of, required};
+use super::args::required;
 use super::{Given, Reader};
 use crate::diagnostics::Diagnostics;
 use crate::entries::Registry;
@@ -14,15 +17,32 @@ use crate::tree::{MapEntry, YamlNode};
 /// The checks that every run makes. No suite names them under `checks`.
 const OF_EVERY_RUN: [&str; 2] = ["recovers", "nodes-stay-up"];
 
+keys! {
+    /// The keys of the section `rule`. In a file of rules, they stand beside the sections of the scenario.
+    pub(crate) fn rule_keys;
+
+    /// The rule in one sentence.
+    pub(crate) const SAYS: Key<Custom> = key("says", Custom(shape::text)).required("says: The vote is durable.");
+    /// What a store must do to keep it.
+    const MUST: Key<Custom> = key("must", Custom(shape::text)).required("must: Sync the vote before you answer.");
+    /// The question of `raftcheck ask` that explains it.
+    pub(crate) const QUESTION: Key<Custom> = key("question", Custom(shape::text));
+    /// A violation on one of these keys shows that the rule is broken.
+    const KEYS: Key<Custom> = key("keys", Custom(|| some(shape::text())));
+    /// A violation of one of these checks shows that the rule is broken.
+    const CHECKS: Key<Custom> = key("checks", KEYS.form);
+    /// Whether the rule holds only if a crash point has hit a removal or a rewrite of the log.
+    const CUTS_LOG: Key<Flag> = key("cuts-log", Flag).or("false");
+}
+
 pub(super) fn read(entry: &MapEntry, registry: &Registry, out: &mut Diagnostics) -> Option<Rule> {
     let mut fields = Fields::new(&entry.value, "`rule`", out)?.at(entry.key_place.clone());
-    let says = required(&mut fields, ("says", "says: The vote is durable."), out, text);
-    let must = required(&mut fields, ("must", "must: Sync the vote before you answer."), out, text);
-    let question = fields.take("question").and_then(|entry| text(&entry.value, out));
-    let keys = list(&mut fields, "keys", out, text);
+    let [says, must, question] =
+        [SAYS, MUST, QUESTION].map(|key| text(&key.entry(&mut fields, out)?.value, out));
+    let keys = list(&mut fields, KEYS.name, out, text);
     let known = check_names(registry);
-    let checks = list(&mut fields, "checks", out, |node, out| name(node, "check", &known, out));
-    let cuts_log = one_of(&mut fields, "cuts-log", false, [("true", true), ("false", false)], out);
+    let checks = list(&mut fields, CHECKS.name, out, |node, out| name(node, "check", &known, out));
+    let cuts_log = CUTS_LOG.read_or_default(&mut fields, out);
     fields.finish(out);
     Some(Rule { says: says?, must: must?, question, keys: keys?, checks: checks?, cuts_log: cuts_log? })
 }
