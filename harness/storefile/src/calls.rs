@@ -16,12 +16,11 @@ use super::values::{environment, port};
 use super::{KnownNames, requests, sql};
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
-use yaml::forms::{Count, Custom, Flag};
+use yaml::forms::{Count, Custom, Flag, parsed};
 use yaml::key::{Key, KeyDoc, key, keys};
 use yaml::scalars;
 use yaml::shape::{map, object, some, text, words};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
-use yaml::words::malformed;
 
 pub(crate) const EXAMPLE: &str =
     "client: { port: 8000, read: { get: \"/kv/{key}\" }, write: { put: \"/kv/{key}\", body: \"{value}\" } }";
@@ -336,10 +335,8 @@ fn limits(client: &mut Fields<'_>, out: &mut Diagnostics) -> CallLimits {
         [OP_TIMEOUT, START, TTL, EXPIRY_DELAY, TTL_RESOLUTION].map(|key| key.read(&mut fields, out));
     limits.clients = CLIENTS.read(&mut fields, out).map(|clients| clients as usize);
     limits.calls_per_hour = RATE.take(&mut fields).and_then(|entry| {
-        let text = &scalar(&entry.value, "a rate such as `20/s`", out)?.text;
-        let rate = scalars::rate(text)
-            .map_err(|error| out.push(malformed(entry.value.place.clone(), RATE.name, text, error)));
-        rate.ok().map(|per_second| (per_second * 3600.0).ceil() as u64)
+        let rate = parsed(&entry.value, RATE.name, "a rate such as `20/s`", scalars::rate, out);
+        rate.map(|per_second| (per_second * 3600.0).ceil() as u64)
     });
     limits.value_bytes = VALUE_SIZE.read(&mut fields, out);
     fields.finish(out);

@@ -94,8 +94,13 @@ impl Read for Time {
     type Value = u64;
 
     fn read(&self, entry: &MapEntry, out: &mut Diagnostics) -> Option<u64> {
-        let (text, ns) =
-            parsed(entry, DURATION, |text| Ok((text.to_owned(), scalars::duration(text)?)), out)?;
+        let (text, ns) = parsed(
+            &entry.value,
+            &entry.key,
+            DURATION,
+            |text| Ok((text.to_owned(), scalars::duration(text)?)),
+            out,
+        )?;
         if ns == 0 {
             let message = format!("`{}: {text}` is read as if the key were absent", entry.key);
             out.warn(
@@ -114,7 +119,7 @@ impl Read for Delay {
     type Value = u64;
 
     fn read(&self, entry: &MapEntry, out: &mut Diagnostics) -> Option<u64> {
-        parsed(entry, DURATION, scalars::duration, out)
+        parsed(&entry.value, &entry.key, DURATION, scalars::duration, out)
     }
 }
 
@@ -132,6 +137,6 @@ impl Read for Size {
     fn read(&self, entry: &MapEntry, out: &mut Diagnostics) -> Option<u64> {
         let Size(range, example) = self;
         let size = |text: &str| scalars::size(text, *range.start(), *range.end());
-        parsed(entry, &format!("a size such as `{example}`"), size, out)
+        parsed(&entry.value, &entry.key, &format!("a size such as `{example}`"), size, out)
     }
 }

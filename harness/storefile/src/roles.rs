@@ -6,14 +6,14 @@ use stores::described::NodeRole;
 use util::suggest;
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::{Fields, items, scalar};
-use yaml::forms::Count;
+use yaml::forms::{Count, count};
 use yaml::key::{Key, key, keys};
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
 
 use super::forms::Port;
 use super::known::can_be_a_name;
 use super::node;
-use super::values::{count, entries};
+use super::values::entries;
 
 /// The most nodes of a cluster.
 pub const NODES_MAX: u64 = 32;
@@ -157,7 +157,7 @@ fn fixed_nodes(roles: &[RoleKeys]) -> u16 {
 
 /// Reads a number of nodes that is enough for all roles.
 pub(crate) fn size(node: &YamlNode, roles: &[RoleKeys], out: &mut Diagnostics) -> Option<u16> {
-    let size = count(node, "nodes", NODES_MAX, out)? as u16;
+    let size = count(node, NODES.name, 1, NODES_MAX, out)? as u16;
     let Some(last) = roles.last().filter(|_| size <= fixed_nodes(roles)) else { return Some(size) };
     out.push(Diagnostic::new(
         node.place.clone(),

@@ -4,9 +4,9 @@ use std::path::{Component, Path};
 
 use yaml::diagnostics::{Diagnostic, Diagnostics};
 use yaml::fields::scalar;
+use yaml::forms::parsed;
 use yaml::scalars;
 use yaml::tree::{MapEntry, YamlNode, YamlValue};
-use yaml::words::malformed;
 
 use super::known::KnownNames;
 use super::shell_syntax;
@@ -65,14 +65,6 @@ pub(crate) fn pairs(
     entries.iter().filter_map(pair).collect()
 }
 
-/// A whole number from 1 to `most`.
-pub(crate) fn count(node: &YamlNode, key: &str, most: u64, out: &mut Diagnostics) -> Option<u64> {
-    let text = &scalar(node, "a whole number", out)?.text;
-    scalars::count(text, 1, most)
-        .map_err(|error| out.push(malformed(node.place.clone(), key, text, error)))
-        .ok()
-}
-
 /// A text that may have placeholders.
 pub(crate) fn template(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics) -> Option<String> {
     let text = &scalar(node, "a text", out)?.text;
@@ -112,14 +104,8 @@ pub(crate) fn pointer(node: &YamlNode, known: &KnownNames, out: &mut Diagnostics
 }
 
 pub(crate) fn port(node: &YamlNode, out: &mut Diagnostics) -> Option<u16> {
-    let text = &scalar(node, "the number of a port", out)?.text;
-    match scalars::count(text, 1, u16::MAX.into()) {
-        Ok(port) => u16::try_from(port).ok(),
-        Err(error) => {
-            out.push(malformed(node.place.clone(), "port", text, error));
-            None
-        }
-    }
+    let port = |text: &str| scalars::count(text, 1, u16::MAX.into());
+    parsed(node, "port", "the number of a port", port, out)?.try_into().ok()
 }
 
 /// The entries of a map whose keys the author chooses.

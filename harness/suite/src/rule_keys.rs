@@ -1,13 +1,14 @@
 //! The keys of a file of rules, and of each rule in it.
 //!
-//! A rule is one map with the sections of a suite, the keys of the section `rule`, and the conditions of a suite.
+//! A rule is one map with the sections of a suite, the keys of the section `rule`, and the conditions of a suite. Its `checks` and its
+//! `question` are those of the section `rule`.
 
 use serde_json::Value;
 use yaml::forms::Custom;
 use yaml::key::{Derived, Key, KeyDoc, key, keys};
-use yaml::shape::{described, map, object, text};
+use yaml::shape::{anything, described, map, object, text};
 
-use crate::decode::{self, DirectoryName, MATRIX, PROCEDURES, RULE, SYSTEM, VERSION};
+use crate::decode::{self, DirectoryName, FAULTS, MATRIX, PROCEDURES, RULE, SYSTEM, VERSION};
 
 /// The keys of a suite that a rule cannot have, because they come from the top of its file and from the command line.
 pub(crate) const GENERATED: [&str; 6] =
@@ -39,7 +40,9 @@ pub(crate) fn shape(sections: &[KeyDoc]) -> Value {
     let (generated, own): (Vec<_>, Vec<_>) =
         sections.iter().cloned().partition(|key| GENERATED.contains(&key.name));
     let shared = generated.into_iter().filter(|key| [VERSION.name, PROCEDURES.name].contains(&key.name));
-    object([shared.collect(), file_keys(&[own, decode::rule::rule_keys()].concat())])
+    // Each of these faults may have conditions beside it.
+    let faults = KeyDoc::new(FAULTS.name, map(anything()), "Faults of the first start.");
+    object([shared.collect(), file_keys(&[own, vec![faults], decode::rule::rule_keys()].concat())])
 }
 
 fn rules(keys: &[KeyDoc]) -> Value {

@@ -21,7 +21,9 @@ pub struct Flag;
 pub struct Choice<T: 'static>(pub &'static [(&'static str, T)]);
 /// A [`Choice`] whose first word is the default.
 pub struct Mode<T: 'static>(pub &'static [(&'static str, T)]);
-/// A value that has a reader of its own, with its schema.
+/// A value with this schema, which this function reads.
+pub struct Parsed<T>(pub fn() -> Value, pub fn(&MapEntry, &mut Diagnostics) -> Option<T>);
+/// A value with this schema, whose reader needs to know more than the value.
 pub struct Custom(pub fn() -> Value);
 
 impl Form for Text {
@@ -48,12 +50,7 @@ impl Read for Count {
     type Value = u64;
 
     fn read(&self, entry: &MapEntry, out: &mut Diagnostics) -> Option<u64> {
-        parsed(
-            entry,
-            &scalars::whole_number(self.0, self.1),
-            |text| scalars::count(text, self.0, self.1),
-            out,
-        )
+        count(&entry.value, &entry.key, self.0, self.1, out)
     }
 }
 
@@ -103,6 +100,20 @@ impl<T: Copy> Key<Mode<T>> {
     }
 }
 
+impl<T: 'static> Form for Parsed<T> {
+    fn shape(&self) -> Value {
+        self.0()
+    }
+}
+
+impl<T: 'static> Read for Parsed<T> {
+    type Value = T;
+
+    fn read(&self, entry: &MapEntry, out: &mut Diagnostics) -> Option<T> {
+        self.1(entry, out)
+    }
+}
+
 impl Form for Custom {
     fn shape(&self) -> Value {
         self.0()
@@ -111,13 +122,19 @@ impl Form for Custom {
 
 /// What `parse` makes of a single value. `expected` is a noun phrase, for the message about a list or a map.
 pub fn parsed<T>(
-    entry: &MapEntry,
+    node: &YamlNode,
+    name: &str,
     expected: &str,
     parse: impl FnOnce(&str) -> Result<T, UnitError>,
     out: &mut Diagnostics,
 ) -> Option<T> {
-    let text = &scalar(&entry.value, expected, out)?.text;
-    parse(text).map_err(|error| out.push(malformed(entry.value.place.clone(), &entry.key, text, error))).ok()
+    let text = &scalar(node, expected, out)?.text;
+    parse(text).map_err(|error| out.push(malformed(node.place.clone(), name, text, error))).ok()
+}
+
+/// A whole number within bounds.
+pub fn count(node: &YamlNode, name: &str, min: u64, max: u64, out: &mut Diagnostics) -> Option<u64> {
+    parsed(node, name, &scalars::whole_number(min, max), |text| scalars::count(text, min, max), out)
 }
 
 /// The value that the word at this node stands for.

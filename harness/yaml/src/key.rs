@@ -200,3 +200,9 @@ impl KeyDoc {
         }
     }
 }
+
+/// These keys, apart from the one of this name.
+pub fn without(mut keys: Vec<KeyDoc>, name: &str) -> Vec<KeyDoc> {
+    keys.retain(|key| key.name != name);
+    keys
+}

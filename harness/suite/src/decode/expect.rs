@@ -6,7 +6,7 @@ use events::EventKinds;
 use serde_json::{Value, json};
 use util::suggest;
 use yaml::forms::{Choice, Count, Custom};
-use yaml::key::{Derived, Key, Read, key, keys};
+use yaml::key::{Derived, Key, Read, key, keys, without};
 use yaml::shape::{any_of, described, object, one_or_more, pattern, text, words};
 
 use super::forms::Time;
@@ -43,9 +43,9 @@ keys! {
     fn claim_keys(registry: &Registry);
 
     /// Progress is never missing for longer than this.
-    const LIVE: Key<Custom> = key("live", Custom(|| object([live_keys(), progress_keys(), part_keys()])));
+    const LIVE: Key<Custom> = key("live", Custom(|| object([without(liveness_keys(), FOR.name), part_keys()])));
     /// Progress is missing for at least this.
-    const STALLS: Key<Custom> = key("stalls", Custom(|| object([stall_keys(), progress_keys(), part_keys()])));
+    const STALLS: Key<Custom> = key("stalls", Custom(|| object([without(liveness_keys(), WITHIN.name), part_keys()])));
     /// A measure is worse, or no worse, than in another cell.
     const DEGRADES: Section = key("degrades", Derived(|registry| object([comparison_keys(registry)])));
     /// Events that happen, or never do.
@@ -54,22 +54,12 @@ keys! {
 }
 
 keys! {
-    fn live_keys;
+    fn liveness_keys;
 
     /// The longest time without progress.
     const WITHIN: Key<Time> = key("within", BOUND).required("within: 2s");
-}
-
-keys! {
-    fn stall_keys;
-
     /// The shortest time without progress.
     const FOR: Key<Time> = key("for", BOUND).required("for: 2s");
-}
-
-keys! {
-    fn progress_keys;
-
     /// The calls that count as progress.
     const OF: Key<Choice<ProgressKind>> = key("of", Choice(&ProgressKind::ALL)).or("writes");
 }

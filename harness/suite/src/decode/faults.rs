@@ -269,7 +269,13 @@ fn healed_kinds(node: &YamlNode, registry: &Registry, out: &mut Diagnostics) -> 
 }
 
 fn every(entry: &MapEntry, out: &mut Diagnostics) -> Option<((u64, u64), SourceSpan)> {
-    let range = parsed(entry, "a duration or a range such as `2s..5s`", scalars::duration_range, out)?;
+    let range = parsed(
+        &entry.value,
+        EVERY.name,
+        "a duration or a range such as `2s..5s`",
+        scalars::duration_range,
+        out,
+    )?;
     let place = entry.value.place.clone();
     if range.0 < EVERY_NS_MIN {
         let least = units::duration_text(EVERY_NS_MIN);

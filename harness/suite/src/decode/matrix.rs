@@ -8,7 +8,7 @@
 use serde_json::Value;
 use util::suggest;
 use yaml::forms::{Count, Custom};
-use yaml::key::{Derived, Key, KeyDoc, Read, key, keys};
+use yaml::key::{Derived, Key, KeyDoc, Read, key, keys, without};
 use yaml::shape::{anything, described, list, map, object};
 use yaml::template::CellValues;
 
@@ -77,7 +77,7 @@ pub(crate) fn cell_keys(sections: &[KeyDoc]) -> Vec<KeyDoc> {
 /// The schema of a file with these sections, whose matrix has cells with these keys. Only cells expect something.
 pub(crate) fn shape(sections: &[KeyDoc], cell: Vec<KeyDoc>) -> Value {
     let matrix = matrix_keys(&object([cell])).into_iter().map(|key| key.required_if(true));
-    object([sections.iter().filter(|key| key.name != EXPECT.name).cloned().chain(matrix).collect()])
+    object([without(sections.to_vec(), EXPECT.name), matrix.collect()])
 }
 
 /// A cell, and the suite that it makes.

@@ -31,7 +31,7 @@ pub(super) use forms::DirectoryName;
 use forms::{TIME, Time, Timed};
 pub use fragments::{read_lists, read_steps};
 pub(super) use matrix::{CELL, MATRIX, cell_keys, shape as matrix_shape, tree_of_cell};
-pub(super) use question::{Languages, both as both_languages, language_keys};
+pub(super) use question::{LANGUAGES, both as both_languages, language_keys};
 use script::model::Finish;
 use steps::HasSteps;
 pub use steps::keys::BESIDE;

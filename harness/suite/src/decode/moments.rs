@@ -5,13 +5,12 @@ use events::moment::{ENTER, Moment, is_around_actor};
 use serde_json::Value;
 use yaml::shape::{either, pattern, words};
 
+use super::forms::TIME;
 use super::system::SystemSection;
 use super::unknown;
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::fields::scalar;
 use crate::model::FaultStep;
-use crate::scalars;
-use crate::settings::malformed;
 use crate::tree::{YamlNode, YamlValue};
 
 /// The schema of what [`moment`] reads.
@@ -55,10 +54,7 @@ pub(super) fn wait(node: &YamlNode, system: &SystemSection<'_>, out: &mut Diagno
     if text.starts_with(char::is_alphabetic) {
         return moment(node, system, out).map(FaultStep::Wait);
     }
-    scalars::duration(text)
-        .map(FaultStep::Delay)
-        .map_err(|error| out.push(malformed(node.place.clone(), "wait", text, error)))
-        .ok()
+    TIME.parse(node, "wait", out).map(|time| FaultStep::Delay(time.ns))
 }
 
 /// Takes the targets around an actor out of the settings of a fault, and returns them. `any` stands in their places.

@@ -1,8 +1,8 @@
 //! `question:` what the suite answers.
 
 use serde_json::Value;
-use yaml::forms::Custom;
-use yaml::key::{Form, Key, Read, key, keys};
+use yaml::forms::{Custom, Parsed};
+use yaml::key::{Key, key, keys};
 use yaml::shape::{object, pattern, some, text, words};
 
 use crate::Bilingual;
@@ -18,13 +18,14 @@ keys! {
     fn question_keys;
 
     /// The group of the catalogue.
-    const GROUP: Key<Custom> = key("group", Custom(|| words(&GROUPS))).required("group: A");
+    const GROUP: Key<Parsed<char>> = key("group", Parsed(|| words(&GROUPS), group)).required("group: A");
     /// Where it was asked.
-    const ASKED: Key<Custom> = key("asked", Custom(|| some(pattern("^S[0-9]-[0-9]{3}$")))).required("asked: [S1-023]");
+    const ASKED: Key<Parsed<Vec<String>>> =
+        key("asked", Parsed(|| some(pattern("^S[0-9]-[0-9]{3}$")), asked)).required("asked: [S1-023]");
     /// The answer in one or two sentences.
-    const ANSWER: Key<Languages> = key("answer", Languages).required("answer: { zh: ..., en: ... }");
+    const ANSWER: Key<Parsed<Bilingual>> = key("answer", LANGUAGES).required("answer: { zh: ..., en: ... }");
     /// Why it is so.
-    const WHY: Key<Languages> = key("why", Languages).required("why: { zh: ..., en: ... }");
+    const WHY: Key<Parsed<Bilingual>> = key("why", LANGUAGES).required("why: { zh: ..., en: ... }");
     /// Where one can read about it.
     const SOURCES: Key<Custom> = key("sources", Custom(|| some(text())));
 }
@@ -48,8 +49,8 @@ pub(super) fn read(entry: Option<&MapEntry>, out: &mut Diagnostics) -> Option<Op
     let Some(entry) = entry else { return Some(None) };
     let before = out.len();
     let mut fields = Fields::new(&entry.value, "`question`", out)?.at(entry.key_place.clone());
-    let group = group(&mut fields, out);
-    let asked = asked(&mut fields, out);
+    let group = GROUP.read(&mut fields, out);
+    let asked = ASKED.read(&mut fields, out);
     let question = both(&mut fields, out);
     let answer = ANSWER.read(&mut fields, out);
     let why = WHY.read(&mut fields, out);
@@ -69,8 +70,7 @@ pub(super) fn read(entry: Option<&MapEntry>, out: &mut Diagnostics) -> Option<Op
     }))
 }
 
-fn group(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<char> {
-    let entry = GROUP.entry(fields, out)?;
+fn group(entry: &MapEntry, out: &mut Diagnostics) -> Option<char> {
     let text = &scalar(&entry.value, "a group", out)?.text;
     if GROUPS.contains(&text.as_str()) {
         return text.chars().next();
@@ -81,8 +81,7 @@ fn group(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<char> {
 }
 
 /// Numbers of questions, `S1-023`. None at all is allowed: nobody has to have asked what is worth an answer.
-fn asked(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Vec<String>> {
-    let entry = ASKED.entry(fields, out)?;
+fn asked(entry: &MapEntry, out: &mut Diagnostics) -> Option<Vec<String>> {
     let mut numbers = Vec::new();
     for item in items(&entry.value) {
         let Some(text) = scalar(item, "a number such as `S1-023`", out).map(|scalar| &scalar.text) else {
@@ -111,24 +110,13 @@ pub(crate) fn is_number(text: &str) -> bool {
 }
 
 /// A map that has one text in both languages.
-pub(crate) struct Languages;
+pub(crate) const LANGUAGES: Parsed<Bilingual> = Parsed(|| object([language_keys()]), nested);
 
-impl Form for Languages {
-    fn shape(&self) -> Value {
-        object([language_keys()])
-    }
-}
-
-impl Read for Languages {
-    type Value = Bilingual;
-
-    fn read(&self, entry: &MapEntry, out: &mut Diagnostics) -> Option<Bilingual> {
-        let mut fields =
-            Fields::new(&entry.value, format!("`{}`", entry.key), out)?.at(entry.key_place.clone());
-        let read = both(&mut fields, out);
-        fields.finish(out);
-        read
-    }
+fn nested(entry: &MapEntry, out: &mut Diagnostics) -> Option<Bilingual> {
+    let mut fields = Fields::new(&entry.value, format!("`{}`", entry.key), out)?.at(entry.key_place.clone());
+    let read = both(&mut fields, out);
+    fields.finish(out);
+    read
 }
 
 pub(crate) fn both(fields: &mut Fields<'_>, out: &mut Diagnostics) -> Option<Bilingual> {

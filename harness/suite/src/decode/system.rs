@@ -138,7 +138,9 @@ pub(super) fn read<'v>(
     system.spares = spares.unwrap_or(0);
     let data = DATA.read(&mut fields, out);
     let network = NETWORK.read(&mut fields, out);
-    let speed = SPEED.take(&mut fields).and_then(|entry| parsed(entry, "a speed such as `10x`", speed, out));
+    let speed = SPEED
+        .take(&mut fields)
+        .and_then(|entry| parsed(&entry.value, SPEED.name, "a speed such as `10x`", speed, out));
     // The declared default is that of the kernel, which needs no setting.
     let tcp_retry_ns = TCP_RETRY.read(&mut fields, out).map(|time| time.ns).filter(|ns| *ns > 0);
     let rules = rules(&mut fields, system.entry, sets, out);

@@ -5,8 +5,8 @@ use script::model::Script;
 use serde_json::{Value, json};
 use stores::isolation::TransactionOptions;
 use util::suggest;
-use yaml::forms::{Count, Custom};
-use yaml::key::{Derived, Form, Key, Read, key, keys};
+use yaml::forms::{Count, Custom, Parsed};
+use yaml::key::{Derived, Key, key, keys};
 use yaml::shape::{any_of, anything, described, either, some};
 
 use super::forms::{Time, Timed};
@@ -29,7 +29,8 @@ keys! {
     /// How many clients.
     const CLIENTS: Key<Count> = key("clients", Count(1, workloads::CLIENTS_MAX as u64)).or("10");
     /// Operations per second over all clients, or `max` for as many as they can.
-    const RATE: Key<RateOrMax> = key("rate", RateOrMax).or("400/s");
+    const RATE: Key<Parsed<Rate>> =
+        key("rate", Parsed(|| either(json!({ "const": RATE_MAX }), shapes::of_type(SettingType::Rate)), rate)).or("400/s");
     /// The longest that one call may take until its outcome is unknown.
     pub(super) const OP_TIMEOUT: Key<Time> = key("op-timeout", Time::above_zero("1s", "every call would time out")).or("1s");
     /// Further workloads, which share the clients.
@@ -212,25 +213,13 @@ fn refuse_options_without_sql(
     }
 }
 
-struct RateOrMax;
-
-impl Form for RateOrMax {
-    fn shape(&self) -> Value {
-        either(json!({ "const": RATE_MAX }), shapes::of_type(SettingType::Rate))
-    }
-}
-
-impl Read for RateOrMax {
-    type Value = Rate;
-
-    fn read(&self, entry: &MapEntry, out: &mut Diagnostics) -> Option<Rate> {
-        let text = &scalar(&entry.value, "a rate such as `400/s`, or `max`", out)?.text;
-        let rate = (text != RATE_MAX).then(|| scalars::rate(text)).transpose().map_err(|error| {
-            let mistake = malformed(entry.value.place.clone(), &entry.key, text, error);
-            out.push(mistake.help("`max` stands for as many as the clients can"));
-        });
-        Some(Rate { per_second: rate.ok()? })
-    }
+fn rate(entry: &MapEntry, out: &mut Diagnostics) -> Option<Rate> {
+    let text = &scalar(&entry.value, "a rate such as `400/s`, or `max`", out)?.text;
+    let rate = (text != RATE_MAX).then(|| scalars::rate(text)).transpose().map_err(|error| {
+        let mistake = malformed(entry.value.place.clone(), &entry.key, text, error);
+        out.push(mistake.help("`max` stands for as many as the clients can"));
+    });
+    Some(Rate { per_second: rate.ok()? })
 }
 
 /// Reports settings that do not fit together, and calls that the system cannot perform.

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
-use yaml::forms::{Choice, Custom, Flag, Mode, Text};
-use yaml::key::{Key, KeyDoc, key, keys};
+use yaml::forms::{Choice, Custom, Flag, Mode, Parsed, Text};
+use yaml::key::{Key, KeyDoc, key, keys, without};
 use yaml::shape::{anything, described, map, object};
 
 use super::{
@@ -12,13 +12,13 @@ use super::{
     Versions, WorstCase,
 };
 use crate::decode::{
-    self, CELL, EXPECT, FAULTS, Languages, MATRIX, NAME, PROCEDURES, SYSTEM, WORKLOAD, both_languages,
+    self, CELL, EXPECT, FAULTS, LANGUAGES, MATRIX, NAME, PROCEDURES, SYSTEM, WORKLOAD, both_languages,
     language_keys,
 };
 use crate::diagnostics::{Diagnostic, Diagnostics, Problems};
 use crate::fields::{Fields, scalar};
 use crate::tree::{YamlNode, YamlValue};
-use crate::conditions;
+use crate::{Bilingual, conditions};
 
 pub(crate) const TOPICS: [(&str, Topic); 6] = [
     ("nodes", Topic::Nodes),
@@ -127,23 +127,22 @@ keys! {
     fn case_keys;
 
     /// The condition of the worst case.
-    const WITH: Key<Languages> = key("with", Languages).required("with: { en: ..., zh: ... }");
+    const WITH: Key<Parsed<Bilingual>> = key("with", LANGUAGES).required("with: { en: ..., zh: ... }");
     /// The condition of the ordinary case.
-    const WITHOUT: Key<Languages> = key("without", Languages).required("without: { en: ..., zh: ... }");
+    const WITHOUT: Key<Parsed<Bilingual>> = key("without", LANGUAGES).required("without: { en: ..., zh: ... }");
 }
 
 keys! {
     fn report_keys;
 
     /// The same in a few words, for a table.
-    const IN_BRIEF: Key<Languages> = key("brief", Languages);
+    const IN_BRIEF: Key<Parsed<Bilingual>> = key("brief", LANGUAGES);
 }
 
 impl Scenario {
     /// The schema of a scenario file, from the sections of a suite.
     pub(crate) fn shape(sections: &[KeyDoc]) -> Value {
-        let mut cell = [decode::cell_keys(sections), shared_keys(), cell_keys()].concat();
-        cell.retain(|key| key.name != EXPECT.name);
+        let cell = [without(decode::cell_keys(sections), EXPECT.name), shared_keys(), cell_keys()].concat();
         decode::matrix_shape(&[sections, &shared_keys(), &file_keys()].concat(), cell)
     }
 }

@@ -4,13 +4,12 @@ use script::check::demand;
 use script::expr::{Text, Type, WORDS};
 use script::model::Nodes;
 use script::parse::{self, ParseError};
-use yaml::forms::chosen;
+use yaml::forms::{chosen, parsed};
 
 use super::super::forms::Time;
 use super::Reader;
 use crate::diagnostics::{Diagnostic, Diagnostics, SourceSpan};
 use crate::fields::{Fields, items, scalar};
-use crate::settings::malformed;
 use crate::tree::{Quoting, YamlNode, YamlScalar, YamlValue};
 use crate::{lacks, scalars};
 
@@ -40,10 +39,7 @@ pub(super) fn duration(node: &YamlNode, name: &str, out: &mut Diagnostics) -> Op
 }
 
 pub(super) fn count(node: &YamlNode, name: &str, least: u64, out: &mut Diagnostics) -> Option<u64> {
-    let text = &scalar(node, "a whole number", out)?.text;
-    scalars::count(text, least, i64::MAX as u64)
-        .map_err(|error| out.push(malformed(node.place.clone(), name, text, error)))
-        .ok()
+    parsed(node, name, "a whole number", |text| scalars::count(text, least, i64::MAX as u64), out)
 }
 
 /// A key that a verb needs, and what `read` makes of its value.

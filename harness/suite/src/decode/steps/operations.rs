@@ -8,6 +8,7 @@ use script::model::{
 use stores::system::ReadMode;
 use util::suggest;
 use vocabulary::lease;
+use yaml::forms::parsed;
 
 use super::super::{named, unknown};
 use super::args::{choice, duration, one_of, possible, required};
@@ -17,7 +18,6 @@ use super::{Given, Reader};
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::fields::{Fields, items, scalar};
 use crate::scalars;
-use crate::settings::malformed;
 use crate::tree::{YamlNode, YamlValue};
 
 /// How long an operation has to stay open to count as pending, where the step says nothing.
@@ -358,9 +358,8 @@ fn ends_after(node: &YamlNode, out: &mut Diagnostics) -> Option<WriteUse> {
 
 /// How many bytes a value is made to have.
 fn value_bytes(node: &YamlNode, out: &mut Diagnostics) -> Option<Option<usize>> {
-    let text = &scalar(node, "a size such as `64KiB`", out)?.text;
-    let read = scalars::size(text, 1, VALUE_BYTES_MAX);
-    let bytes = read.map_err(|error| out.push(malformed(node.place.clone(), "bytes", text, error))).ok()?;
+    let bytes =
+        parsed(node, "bytes", "a size such as `64KiB`", |text| scalars::size(text, 1, VALUE_BYTES_MAX), out)?;
     usize::try_from(bytes).ok().map(Some)
 }
 
