@@ -98,15 +98,26 @@ fn a_step_states_a_violation_with_its_proof() {
 fn the_steps_of_a_suite_are_chosen_by_the_measured_store() {
     let place = Place::new();
     let steps = "steps:\n  - { wait: 1ms, only-if: pre_vote }\n  - { assert: 1 = 2, unless: pre_vote }\n  - put: { key: k, value: 1 }";
-    place.write("s.yaml", format!("version: 1\nname: s\nsystem: {{ use: raftkv, nodes: 3, rules: {{ pre_vote: full }} }}\n{steps}\n"));
+    place.write(
+        "s.yaml",
+        format!(
+            "version: 1\nname: s\nsystem: {{ use: raftkv, nodes: 3, rules: {{ pre_vote: full }} }}\n{steps}\n"
+        ),
+    );
     place.typed("run s.yaml --dry-run").exits(0).complains("s.yaml:5: this step is left out");
-    place.typed("run s.yaml").exits(0).complains("s.yaml:6: this step is left out, because the store has the capability `pre_vote`");
+    place
+        .typed("run s.yaml")
+        .exits(0)
+        .complains("s.yaml:6: this step is left out, because the store has the capability `pre_vote`");
 }
 
 #[test]
 fn a_suite_does_not_run_on_a_guess_about_its_store() {
     let place = scenario(&twin("register"), "", &[REACHED, "{ kill: n1, unless: pre_vote }"]);
-    place.typed("run s.yaml --out runs").exits(4).complains("asks for a capability that could not be measured");
+    place
+        .typed("run s.yaml --out runs")
+        .exits(4)
+        .complains("asks for a capability that could not be measured");
     assert!(!place.path().join("runs/s").exists());
 }
 

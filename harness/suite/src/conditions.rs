@@ -1,25 +1,42 @@
-//! The keys that say for which stores a suite, a cell or a step is meant.
+//! The keys that say for which stores a rule or a step is meant, and the names that they take.
 //!
 //! Invariant: the fitter removes these keys, so the reader of sections never sees them.
 
 use serde_json::Value;
 use yaml::forms::{Choice, Custom, Flag};
 use yaml::key::{Key, key, keys};
-use yaml::shape::{some, text};
+use yaml::shape::{some, words};
+
+pub(crate) const DISKS: &str = "disks";
+pub(crate) const LARGE_VALUES: &str = "large_values";
+pub(crate) const RESTARTS: &str = "restarts";
+
+/// The capabilities that the store file and the host decide.
+pub(crate) const STATED: [&str; 8] =
+    ["term", "commit", "last_index", "keeps", DISKS, "requests", LARGE_VALUES, "takes_snapshots"];
+/// The capabilities that are labels in the steps of the measurement, and whether Raft as in the paper has each.
+pub(crate) const WATCHED: [(&str, bool); 4] =
+    [("pre_vote", false), ("leads_alone", true), (RESTARTS, true), ("votes_at_once", true)];
+
+/// The capabilities that a suite can ask for.
+pub fn capability_names() -> impl Iterator<Item = &'static str> {
+    STATED.into_iter().chain(WATCHED.map(|(name, _)| name))
+}
 
 /// What happens to a step that the store cannot take.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Optional {
     No,
     Yes,
+    /// The step is left out only if the store can take another such step of the same list.
     OneOf,
 }
 
 keys! {
-    /// The conditions of a suite, a cell or a rule.
-    pub(crate) fn of_suite;
+    /// The conditions of a rule.
+    pub(crate) fn of_rule;
 
-    /// The capabilities without which it is not tested on a store.
+    /// The capabilities without which the rule is not tested on a store.
     pub(crate) const NEEDS: Key<Custom> = key("needs", Custom(capabilities));
 }
 
@@ -40,5 +57,5 @@ keys! {
 
 /// The name of a capability, or a list of them.
 fn capabilities() -> Value {
-    some(text())
+    some(words(&Vec::from_iter(capability_names())))
 }

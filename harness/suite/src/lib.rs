@@ -40,6 +40,7 @@ pub use audit::{AUDIT, AuditUse, WORKLOADS_WITH_PLAIN_KEYS};
 pub use bundled::built_in_systems;
 use checker::params::{Params, Setting};
 pub use claim::{Behaviour, Claim, ClaimedEvent, Degrades, Factor, Liveness, ProgressKind, RunSection, When};
+pub use conditions::capability_names;
 pub use decode::{BESIDE, read_lists, read_steps, speed, verb_name};
 use diagnostics::Diagnostics;
 pub use diagnostics::{Colour, Diagnostic, Located, Problems, Severity, SourceSpan, SourceText};
@@ -49,7 +50,7 @@ pub use entries::{
 };
 pub use fit::{
     Case, FitError, Fitted, FittedFile, MEASUREMENT, Measured, Needs, Options, RULE_NODES, Source, Target,
-    capability_names, fit, fit_all, takes_leader_out,
+    fit, fit_all, takes_leader_out,
 };
 pub use model::{
     BoundComparison, CheckUse, DataPlace, Expect, FaultOrder, FaultPlan, FaultStep, FaultUse, RuleUse,

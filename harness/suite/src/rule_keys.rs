@@ -1,6 +1,6 @@
 //! The keys of a file of rules, and of each rule in it.
 //!
-//! A rule is one map with the sections of a suite, the keys of the section `rule`, and the conditions of a suite. Its `checks` and its
+//! A rule is one map with the sections of a suite, the keys of the section `rule`, and `needs`. Its `checks` and its
 //! `question` are those of the section `rule`.
 
 use serde_json::Value;
@@ -42,7 +42,10 @@ pub(crate) fn shape(sections: &[KeyDoc]) -> Value {
     let shared = generated.into_iter().filter(|key| [VERSION.name, PROCEDURES.name].contains(&key.name));
     // Each of these faults may have conditions beside it.
     let faults = KeyDoc::new(FAULTS.name, map(anything()), "Faults of the first start.");
-    object([shared.collect(), file_keys(&[own, vec![faults], decode::rule::rule_keys()].concat())])
+    object([
+        shared.collect(),
+        file_keys(&[own, vec![faults], decode::rule::rule_keys(), crate::conditions::of_rule()].concat()),
+    ])
 }
 
 fn rules(keys: &[KeyDoc]) -> Value {

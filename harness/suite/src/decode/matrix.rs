@@ -68,9 +68,9 @@ const SECTIONS: [&str; 14] = [
     RULE.name,
 ];
 
-/// The keys of a cell. They lack the question, and the sections that every suite must have itself.
+/// The keys of a cell, from the sections of a suite.
 pub(crate) fn cell_keys(sections: &[KeyDoc]) -> Vec<KeyDoc> {
-    let sections = sections.iter().filter(|key| !key.is_required && key.name != QUESTION.name);
+    let sections = sections.iter().filter(|key| SECTIONS.contains(&key.name) || key.name == EXPECT.name);
     sections.map(|key| key.clone().required_if(key.name == EXPECT.name)).chain(own_keys()).collect()
 }
 

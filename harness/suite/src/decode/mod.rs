@@ -37,7 +37,7 @@ use steps::HasSteps;
 pub use steps::keys::BESIDE;
 pub(super) use steps::keys::{PROCEDURES, RULE, STEPS};
 pub use steps::verb_name;
-pub(super) use steps::{VERBS, choice, rule};
+pub(super) use steps::{VERBS, rule};
 pub use system::speed;
 pub(super) use system::{NODES, SystemSection, only_system};
 pub(super) use thresholds::Bound;
@@ -53,7 +53,7 @@ use super::fields::{Fields, scalar};
 use super::model::Suite;
 use super::question::Question;
 use super::tree::YamlNode;
-use super::{conditions, settings, tree};
+use super::{settings, tree};
 
 /// The version of the format that this reader knows.
 const FORMAT: u64 = 1;
@@ -99,7 +99,7 @@ keys! {
 
 /// The keys of a suite without a matrix.
 pub(super) fn sections(registry: &Registry) -> Vec<KeyDoc> {
-    [suite_keys(registry), steps::keys::scenario_keys(), conditions::of_suite()].concat()
+    [suite_keys(registry), steps::keys::scenario_keys()].concat()
 }
 
 /// The content of a file: the question, and either one suite or one suite per cell of its matrix.

@@ -8,6 +8,7 @@ use stores::system::StoreFacts;
 use stores::view::ViewField;
 
 use super::{Measured, Needs};
+use crate::conditions::{DISKS, LARGE_VALUES, RESTARTS, STATED, WATCHED, capability_names};
 use crate::decode;
 use crate::diagnostics::Diagnostics;
 use crate::fields::{items, scalar};
@@ -15,29 +16,14 @@ use crate::tree::YamlNode;
 
 /// The size of the values with which the rules fill a log.
 const LARGE_VALUE_BYTES: u64 = 5000;
-pub(super) const DISKS: &str = "disks";
-pub(super) const LARGE_VALUES: &str = "large_values";
-const RESTARTS: &str = "restarts";
-
-/// The capabilities that the store file and the host decide.
-const STATED: [&str; 8] =
-    ["term", "commit", "last_index", "keeps", DISKS, "requests", LARGE_VALUES, "takes_snapshots"];
-/// The capabilities that are labels in the steps of the measurement, and whether Raft as in the paper has each.
-const WATCHED: [(&str, bool); 4] =
-    [("pre_vote", false), ("leads_alone", true), (RESTARTS, true), ("votes_at_once", true)];
-
-/// The capabilities that a suite can ask for.
-pub fn names() -> impl Iterator<Item = &'static str> {
-    STATED.into_iter().chain(WATCHED.map(|(name, _)| name))
-}
 
 /// Reads one name, or a list of names.
 pub(super) fn read(node: &YamlNode, out: &mut Diagnostics) -> Vec<&'static str> {
     let name = |item| {
         let word = &scalar(item, "a capability", out)?.text;
-        let known = names().find(|name| name == word);
+        let known = capability_names().find(|name| name == word);
         if known.is_none() {
-            out.push(decode::unknown(&item.place, "capability", word, &Vec::from_iter(names())));
+            out.push(decode::unknown(&item.place, "capability", word, &Vec::from_iter(capability_names())));
         }
         known
     };

@@ -91,7 +91,7 @@ mod tests {
             ("500ms..1.5 failovers", "500ms..3s"),
             ("1 failover..2 failovers", "2s..4s"),
             ("elapsed(a) >= 3 failovers or elapsed(b) > 1 failover", "elapsed(a) >= 6s or elapsed(b) > 2s"),
-            ("after failovers, 2 failovers", "after failovers, 2s"),
+            ("after failovers, 2 failovers", "after failovers, 4s"),
         ] {
             assert_eq!(expanded(text, 2_000_000_000).as_deref(), Some(expected));
         }

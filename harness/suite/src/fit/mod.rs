@@ -28,7 +28,6 @@ use events::{EventKind, EventKinds};
 use stores::system::StoreFacts;
 
 use capabilities::Capabilities;
-pub use capabilities::names as capability_names;
 pub use options::Options;
 pub use rules::{MEASUREMENT, RULE_NODES};
 pub use source::Source;

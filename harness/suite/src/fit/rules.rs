@@ -9,26 +9,26 @@ use stores::system::StoreFacts;
 use super::capabilities::{self, Capabilities};
 use super::edit::{self, words};
 use super::{Draft, FitError, Fitter, Source, retarget, steps};
+use crate::conditions::{DISKS, LARGE_VALUES, NEEDS};
+use crate::decode::{PROCEDURES, RULE, VERSION};
 use crate::diagnostics::{Diagnostic, Diagnostics};
 use crate::fields::Fields;
+use crate::rule_keys::{COMMON, GENERATED, HABITS, LACKS, NAME, RULES, STEPS};
 use crate::tree::{MapEntry, YamlNode, YamlValue};
 use crate::{Lack, NotTested, decode, write};
 
 pub const RULE_NODES: u16 = 3;
 /// The section, and the cell, whose steps measure the capabilities that no store file states.
-pub const MEASUREMENT: &str = "habits";
+pub const MEASUREMENT: &str = HABITS.name;
 /// The label of that measurement which shows that a store does not elect as Raft does.
 const ELECTS_ALONE: &str = "elects_alone";
-const NEEDS: &str = "needs";
-/// The keys of a rule that belong into the section `rule` of its suite.
-const RULE_KEYS: [&str; 6] = ["says", "must", "question", "keys", "checks", "cuts-log"];
 /// The bundled node would take a snapshot only after hours.
 const BUNDLED_RULES: &str = ", rules: { snapshot: 400, log_keep: 0 }";
 
 impl Source {
     /// The names of the rules of a file of rules, in the order in which they run.
     pub fn rules(&self) -> impl Iterator<Item = &str> {
-        self.entries("rules").iter().map(|rule| rule.key.as_str())
+        self.entries(RULES.name).iter().map(|rule| rule.key.as_str())
     }
 
     /// The text under one key of a rule, such as `says` or `question`.
@@ -42,7 +42,7 @@ impl Source {
     }
 
     fn rule(&self, name: &str) -> Option<&MapEntry> {
-        self.entries("rules").iter().find(|rule| rule.key == name)
+        self.entries(RULES.name).iter().find(|rule| rule.key == name)
     }
 
     fn entries(&self, section: &str) -> &[MapEntry] {
@@ -73,12 +73,12 @@ impl Fitter<'_> {
             .into());
         }
         let capabilities = Capabilities::new(&facts, &self.target.measured);
-        if let Some(name) = words(&rule.value, NEEDS).find(|name| !capabilities.has(name)) {
+        if let Some(name) = words(&rule.value, NEEDS.name).find(|name| !capabilities.has(name)) {
             let why = [self.source, defaults]
                 .into_iter()
-                .find_map(|file| words(&file.root.entry("lacks")?.value, name).next());
+                .find_map(|file| words(&file.root.entry(LACKS.name)?.value, name).next());
             let why = why.unwrap_or(name).to_owned();
-            let is_of_host = name == capabilities::DISKS && self.target.measured.lacks_disks;
+            let is_of_host = name == DISKS && self.target.measured.lacks_disks;
             return Err(if is_of_host {
                 NotTested::Host { lack: Some(Lack::Disks), why }
             } else {
@@ -86,7 +86,7 @@ impl Fitter<'_> {
             }
             .into());
         }
-        if !capabilities.has(capabilities::LARGE_VALUES) {
+        if !capabilities.has(LARGE_VALUES) {
             edit::for_each_map(&mut draft.root, &mut |entries| entries.retain(|entry| entry.key != "bytes"));
         }
         Ok(draft)
@@ -118,17 +118,23 @@ impl Fitter<'_> {
         let head = format!(
             "system: {{ use: {store}, nodes: {RULE_NODES}{rules} }}\nmatrix: [{{ cell: {cell}, expect: safe }}]"
         );
-        let mut root =
-            Vec::from_iter(["version", "name"].into_iter().filter_map(|key| source.root.entry(key).cloned()));
+        let mut root = Vec::from_iter(
+            [VERSION.name, NAME.name].into_iter().filter_map(|key| source.root.entry(key).cloned()),
+        );
         root.extend(edit::parsed(&head, place).iter().flat_map(YamlNode::entries).cloned());
 
-        let common = if source.root.entry("common").is_some() { source } else { defaults }.entries("common");
-        let own = over(common, rule.value.entries()).into_iter().filter(|entry| entry.key != NEEDS);
+        let common =
+            if source.root.entry(COMMON.name).is_some() { source } else { defaults }.entries(COMMON.name);
+        let own = over(common, rule.value.entries()).into_iter().filter(|entry| entry.key != NEEDS.name);
+        let rule_keys = decode::rule::rule_keys();
         let (of_rule, sections): (Vec<_>, Vec<_>) =
-            own.partition(|entry| RULE_KEYS.contains(&entry.key.as_str()));
-        root.extend((!of_rule.is_empty()).then(|| section("rule", of_rule)));
+            own.partition(|entry| rule_keys.iter().any(|key| key.name == entry.key));
+        root.extend((!of_rule.is_empty()).then(|| section(RULE.name, of_rule)));
         root.extend(sections);
-        root.push(section("procedures", over(defaults.entries("procedures"), source.entries("procedures"))));
+        root.push(section(
+            PROCEDURES.name,
+            over(defaults.entries(PROCEDURES.name), source.entries(PROCEDURES.name)),
+        ));
         let mut root = map(root);
         decode::drop_uncalled(&mut root);
         root
@@ -161,14 +167,14 @@ fn obstacle(store: &StoreFacts, nodes: Option<u16>) -> Option<NotTested> {
 /// Checks the sections of a file and its conditions. The steps are checked as those of a suite, once they are fitted to a store.
 pub(super) fn check(root: &YamlNode, others: &[Arc<Source>], out: &mut Diagnostics) {
     let Some(mut fields) = Fields::new(root, "a file of rules", out) else { return };
-    fields.require("version", "version: 1", out);
-    fields.require("name", "name: my-rules", out);
+    VERSION.entry(&mut fields, out);
+    NAME.entry(&mut fields, out);
     for section in
-        ["procedures", "common", "lacks", MEASUREMENT].into_iter().filter_map(|key| fields.take(key))
+        [PROCEDURES.name, COMMON.name, LACKS.name, MEASUREMENT].into_iter().filter_map(|key| fields.take(key))
     {
         Fields::new(&section.value, format!("`{}`", section.key), out);
     }
-    if let Some(rules) = fields.take("rules")
+    if let Some(rules) = RULES.entry(&mut fields, out)
         && Fields::new(&rules.value, "`rules`", out).is_some()
     {
         if rules.value.entries().is_empty() {
@@ -187,13 +193,12 @@ fn check_rule(rule: &MapEntry, others: &[Arc<Source>], out: &mut Diagnostics) {
     }
     if let Some(fields) = Fields::new(&rule.value, format!("the rule `{}`", rule.key), out) {
         let mut fields = fields.at(rule.key_place.clone());
-        fields.require("says", "says: The vote is durable.", out);
-        fields.require("steps", "steps: [call: settle]", out);
-        if let Some(needs) = fields.peek(NEEDS) {
+        decode::rule::SAYS.entry(&mut fields, out);
+        STEPS.entry(&mut fields, out);
+        if let Some(needs) = fields.peek(NEEDS.name) {
             capabilities::read(&needs.value, out);
         }
-        let generated = ["version", "name", "system", "matrix", "rule", "procedures"];
-        for entry in generated.into_iter().filter_map(|key| fields.peek(key)) {
+        for entry in GENERATED.into_iter().filter_map(|key| fields.peek(key)) {
             let message = format!("a rule has no key `{}`", entry.key);
             let help = "raftcheck writes it for each rule, from the top of this file and the command line";
             out.push(Diagnostic::new(entry.key_place.clone(), message).help(help));

@@ -7,29 +7,19 @@
 use std::collections::BTreeSet;
 
 use stores::system::StoreFacts;
+use yaml::key::{Key, Read};
 
 use super::capabilities::{self, Capabilities};
 use super::edit::{remove, scalar_at};
 use super::{Case, Needs, Source};
-use crate::decode::{self, choice};
+use crate::conditions::{ONLY_IF, OPTIONAL, Optional, UNLESS, WORST_CASE};
+use crate::decode;
 use crate::diagnostics::{Diagnostics, SourceSpan};
-use crate::scenario::{ONE_OF, OPTIONAL, WORST_CASE};
 use crate::tree::{YamlNode, YamlValue};
 
-const ONLY_IF: &str = "only-if";
-const UNLESS: &str = "unless";
-const KEYS: [&str; 4] = [ONLY_IF, UNLESS, WORST_CASE, OPTIONAL];
+const KEYS: [&str; 4] = [ONLY_IF.name, UNLESS.name, WORST_CASE.name, OPTIONAL.name];
 /// In a trial copy, an optional step has this many bytes of its own. No file is that long.
 const TRIAL_BYTES: usize = 1 << 32;
-
-/// What happens to a step that the store cannot take.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Optional {
-    No,
-    Yes,
-    /// The step is left out only if the store can take another such step of the same list.
-    OneOf,
-}
 
 /// Whether a step below this node has one of the keys.
 pub(super) fn has_conditions(node: &YamlNode) -> bool {
@@ -196,16 +186,10 @@ impl<'a> Pass<'a> {
 
     /// A step without its conditions, and whether the store can take it. `None` if a condition excludes it.
     fn step(&mut self, mut step: YamlNode) -> Option<(YamlNode, Optional, bool)> {
-        const OPTIONS: [(&str, Optional); 3] =
-            [("true", Optional::Yes), ("false", Optional::No), (ONE_OF, Optional::OneOf)];
-        const CASES: [(&str, Case); 2] = [("true", Case::Worst), ("false", Case::Ordinary)];
-        let case =
-            remove(&mut step, WORST_CASE).and_then(|value| choice(&value, WORST_CASE, CASES, self.out));
-        let optional =
-            remove(&mut step, OPTIONAL).and_then(|value| choice(&value, OPTIONAL, OPTIONS, self.out));
-        let optional = optional.unwrap_or(Optional::No);
-        let unmet =
-            [(ONLY_IF, true), (UNLESS, false)].map(|(key, must_have)| self.unmet(&mut step, key, must_have));
+        let is_worst = self.take(&mut step, &WORST_CASE);
+        let optional = self.take(&mut step, &OPTIONAL).unwrap_or(Optional::No);
+        let unmet = [(ONLY_IF.name, true), (UNLESS.name, false)]
+            .map(|(key, must_have)| self.unmet(&mut step, key, must_have));
         let mut is_refused = false;
         if optional != Optional::No {
             self.optional_steps += 1;
@@ -219,12 +203,20 @@ impl<'a> Pass<'a> {
         let sentences = self.selected.left_out.len();
         let fits = self.node(&mut step) && !is_refused;
         let unmet = unmet.into_iter().flatten().next();
-        if unmet.is_none() && case.is_none_or(|case| case == self.selection.case) {
+        if unmet.is_none() && is_worst.is_none_or(|is_worst| is_worst == (self.selection.case == Case::Worst))
+        {
             return Some((step, optional, fits));
         }
         self.selected.left_out.truncate(sentences);
         self.selected.left_out.extend(unmet.map(|why| LeftOut { place: step.place, why }));
         None
+    }
+
+    /// Removes a key from a step, and returns its value.
+    fn take<F: Read>(&mut self, step: &mut YamlNode, key: &Key<F>) -> Option<F::Value> {
+        let value = key.form.read(key.of(step)?, self.out);
+        remove(step, key.name);
+        value
     }
 
     /// Removes a condition from a step, and says why the store does not meet it.

@@ -11,9 +11,7 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 pub use outline::outline;
-pub(crate) use outline::{
-    FAULT_MODELS, HITS, MAJORITIES, ROLES, SITUATION, SIZES, TOPICS, VERSIONS, scenario as read_outline,
-};
+pub(crate) use outline::{SITUATION, scenario as read_outline};
 pub use script::rule::NO_EFFECT;
 
 use crate::Bilingual;
@@ -32,12 +30,6 @@ pub const CONTROL: &str = include_str!("control.yaml");
 
 /// The key that marks a file as a portable scenario.
 pub(crate) const SECTION: &str = "scenario";
-/// The key beside a step that may be left out for a store that cannot take it.
-pub(crate) const OPTIONAL: &str = "optional";
-/// The value of `optional` for the steps of a list of which the store must be able to take at least one.
-pub(crate) const ONE_OF: &str = "one-of";
-/// The key beside a step that belongs to only one [`crate::Case`], and the key of a situation that describes both.
-pub(crate) const WORST_CASE: &str = "worst-case";
 
 /// What a scenario file says about itself, for any store.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

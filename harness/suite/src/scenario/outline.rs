@@ -20,7 +20,7 @@ use crate::fields::{Fields, scalar};
 use crate::tree::{YamlNode, YamlValue};
 use crate::{Bilingual, conditions};
 
-pub(crate) const TOPICS: [(&str, Topic); 6] = [
+const TOPICS: [(&str, Topic); 6] = [
     ("nodes", Topic::Nodes),
     ("network", Topic::Network),
     ("disks", Topic::Disks),
@@ -28,14 +28,13 @@ pub(crate) const TOPICS: [(&str, Topic); 6] = [
     ("operations", Topic::Operations),
     ("transactions", Topic::Transactions),
 ];
-pub(crate) const HITS: [(&str, Hits); 4] =
+const HITS: [(&str, Hits); 4] =
     [("one", Hits::One), ("minority", Hits::Minority), ("majority", Hits::Majority), ("all", Hits::All)];
-pub(crate) const ROLES: [(&str, TargetRole); 2] =
-    [("leader", TargetRole::Leader), ("follower", TargetRole::Follower)];
-pub(crate) const MAJORITIES: [(&str, Majority); 2] = [("kept", Majority::Kept), ("lost", Majority::Lost)];
-pub(crate) const FAULT_MODELS: [(&str, FaultModel); 2] =
+const ROLES: [(&str, TargetRole); 2] = [("leader", TargetRole::Leader), ("follower", TargetRole::Follower)];
+const MAJORITIES: [(&str, Majority); 2] = [("kept", Majority::Kept), ("lost", Majority::Lost)];
+const FAULT_MODELS: [(&str, FaultModel); 2] =
     [("inside", FaultModel::Inside), ("outside", FaultModel::Outside)];
-pub(crate) const SIZES: [(&str, ClusterSize); 6] = [
+const SIZES: [(&str, ClusterSize); 6] = [
     ("any", ClusterSize::Any),
     ("2+", ClusterSize::TwoOrMore),
     ("3+", ClusterSize::ThreeOrMore),
@@ -43,9 +42,8 @@ pub(crate) const SIZES: [(&str, ClusterSize); 6] = [
     ("even", ClusterSize::Even),
     ("single", ClusterSize::Single),
 ];
-pub(crate) const VERSIONS: [(&str, Versions); 3] =
+const VERSIONS: [(&str, Versions); 3] =
     [("upgrade", Versions::Upgrade), ("mixed", Versions::Mixed), ("downgrade", Versions::Downgrade)];
-pub(super) const FLAGS: [(&str, bool); 2] = [("true", true), ("false", false)];
 
 /// The key of a cell that describes it.
 pub(crate) const SITUATION: &str = "situation";

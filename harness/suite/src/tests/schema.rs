@@ -124,7 +124,7 @@ fn invalid_members(schema: &Value, value: &Value, path: &str) -> Option<String> 
 
 #[test]
 fn the_built_in_rules_are_valid() {
-    let (schema, text) = (schema(&registry()), include_str!("../../../rules/src/raft.yaml"));
+    let (schema, text) = (schema(&registry()), include_str!("../../../gate/src/raft.yaml"));
     assert_eq!(invalid(&schema, &yaml(text), "rules"), None);
     assert!(invalid(&schema, &yaml(&text.replacen("  needs:", "  need:", 1)), "rules").is_some());
 }
@@ -136,17 +136,15 @@ fn each_suite_of_steps_can_have_conditions() {
         "steps: [{ kill: n1, only-if: keeps, unless: [disks, term], optional: one-of, worst-case: true }]";
     let situation = "situation: { en: A crash., zh: 崩溃。 }";
     for body in [
-        format!("system: {{ use: raftkv }}\nneeds: term\n{steps}"),
-        format!("system: {{ use: raftkv }}\nmatrix: [{{ cell: a, expect: safe, needs: [term], {steps} }}]"),
-        format!(
-            "scenario: {{ topic: nodes, en: A, zh: B }}\nmatrix: [{{ cell: a, {situation}, needs: term, {steps} }}]"
-        ),
+        format!("system: {{ use: raftkv }}\n{steps}"),
+        format!("system: {{ use: raftkv }}\nmatrix: [{{ cell: a, expect: safe, {steps} }}]"),
+        format!("scenario: {{ topic: nodes, en: A, zh: B }}\nmatrix: [{{ cell: a, {situation}, {steps} }}]"),
         format!("rules: {{ a: {{ says: A, must: B, needs: term, {steps} }} }}"),
     ] {
         let check = |body: &str| invalid(&schema, &yaml(&format!("version: 1\nname: a\n{body}")), "suite");
         assert_eq!(check(&body), None);
         for (from, to) in
-            [("one-of", "maybe"), ("case: true", "case: 1"), ("only-if", "only"), ("needs", "need")]
+            [("one-of", "maybe"), ("case: true", "case: 1"), ("only-if", "only"), ("disks", "disk")]
         {
             assert!(check(&body.replace(from, to)).is_some(), "{to} is valid in {body}");
         }
