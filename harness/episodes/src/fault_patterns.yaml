@@ -166,7 +166,7 @@ restart-after-few-writes: ["wait: 0.2..1T; $every-action; <$start-recovery|$star
 # While the writes pause, the file operations are those of the action. The wait lets the store finish the last write.
 before-action: ["pause-writes: { for: $pause-length, last: <delete|delete|any> }; wait: 0.3T"]
 # A crash point that skips every call only notes the operations of an activity, in order.
-look:
+probe:
   - "$round-start; wait: 0.3T; $before-activity; crash-at: { target: $node, point: any, during: $its-stage, how: hold, skip: 1000000, limit: none };
     $the-activity; $until-it-ends; wait: 2T; heal: crash-at; $round-end"
 start-calls: [""]

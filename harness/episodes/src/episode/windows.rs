@@ -15,8 +15,8 @@ use crate::options::OverlapOptions;
 use crate::overlaps::choice::Layout;
 use crate::overlaps::{CALLS, Event, INSTALL, MANY_WRITES, Overlap, RECOVERY, Role, TORN_WRITES, Window};
 
-/// An episode with looks has this many times the lowest rate of calls.
-const LOOK_RATE_FACTOR: f64 = 2.0;
+/// An episode with probes has this many times the lowest rate of calls.
+const PROBE_RATE_FACTOR: f64 = 2.0;
 
 /// The texts that a window has for some names of the grammar.
 type Names = Vec<(&'static str, String)>;
@@ -70,13 +70,13 @@ impl Draft<'_> {
     }
 
     /// Later writes and snapshots repair a damaged node before anybody looks. So the rate is drawn on a logarithmic scale.
-    /// Under a high rate, a look would also see the operations of many writes.
-    fn draw_quiet_load(&mut self, has_looks: bool, options: &OverlapOptions) {
+    /// Under a high rate, a probe would also see the operations of many writes.
+    fn draw_quiet_load(&mut self, has_probes: bool, options: &OverlapOptions) {
         let least =
             options.rate_min.max(options.calls_per_failover_min * 1e9 / self.failover_ns.max(1) as f64);
         if let Some(rate) = self.suite.workload.rate.as_mut().filter(|rate| **rate > least) {
             let drawn = self.random.random_range(least.ln()..rate.ln()).exp();
-            *rate = if has_looks { rate.min(LOOK_RATE_FACTOR * least) } else { drawn }.round();
+            *rate = if has_probes { rate.min(PROBE_RATE_FACTOR * least) } else { drawn }.round();
         }
     }
 
@@ -102,7 +102,7 @@ impl Draft<'_> {
             };
             own.push(("until-it-ends", end.to_owned()));
             own.push(("pause-length", "2.4T".to_owned()));
-            return self.expand_window("$look", own);
+            return self.expand_window("$probe", own);
         };
         let (text, (settings, effect)) = match overlap.second.id.as_str() {
             CRASH_AT => ("$crashes", self.crashes(overlap, options)?),
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn a_store_takes_every_look_and_window_of_its_table_under_quiet_and_busy_loads() {
+    fn a_store_takes_every_probe_and_window_of_its_table_under_quiet_and_busy_loads() {
         let etcd = Subject::from_store("etcd-gateway", &[], &suite::registry()).unwrap();
         let etcd = Subject { failover_ns: 1_000_000_000, fails_over: true, ..etcd };
         let (options, layout, nothing) =
@@ -245,7 +245,7 @@ mod tests {
         };
         let (mut aims, mut random, mut rates) = (Aims::default(), ChaCha12Rng::seed_from_u64(1), Vec::new());
         for seed in 0..testkit::quick_or_full(40, 100) {
-            let mut windows = chooser(&nothing).looks(0, &mut aims);
+            let mut windows = chooser(&nothing).probes(0, &mut aims);
             if windows.is_empty() {
                 windows = chooser(&seen).windows(3, None, &mut aims, &mut random);
             }

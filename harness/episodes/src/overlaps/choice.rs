@@ -14,10 +14,10 @@ use super::ledger::{Ledger, Tries};
 use super::{CALLS, Event, INSTALL, MANY_WRITES, Overlap, Role, TORN_WRITES, Window};
 use crate::options::OverlapOptions;
 
-/// The most looks in one episode.
-const LOOKS_MAX: usize = 5;
-/// One in this many episodes with windows may look again at the activities that have shown nothing.
-const SECOND_LOOK_EVERY: usize = 8;
+/// The most probes in one episode.
+const PROBES_MAX: usize = 5;
+/// One in this many episodes with windows may repeat the probes that have shown nothing.
+const SECOND_PROBE_EVERY: usize = 8;
 
 /// The events and the roles that a store allows.
 #[derive(Clone, Debug, Default)]
@@ -76,7 +76,7 @@ impl Layout {
     }
 }
 
-/// A write to the file that an activity writes most often, and that ordinary calls do not sync. A look may end before its sync.
+/// A write to the file that an activity writes most often, and that ordinary calls do not sync. A probe may end before its sync.
 fn most_written<'a>(points: &[&'a String], seen: &Ledger) -> Vec<&'a String> {
     let is_of = |point: &str, operation: &str, write: &str| {
         let name = PointName::of(point);
@@ -120,7 +120,7 @@ fn rows_of<'a>(
 pub struct Aims {
     /// How many episodes have had windows.
     episodes: usize,
-    looks: BTreeMap<String, u64>,
+    probes: BTreeMap<String, u64>,
     cells: Ledger,
 }
 
@@ -142,34 +142,34 @@ impl WindowChooser<'_> {
         self.banned.iter().all(|name| *name != event.id && !event.faults.contains(name))
     }
 
-    /// The looks and the windows of the next episode, with `factor` times their usual number. There are none until a look has ended.
+    /// The probes and the windows of the next episode, with `factor` times their usual number. There are none until a probe has ended.
     pub fn next(&self, factor: usize, aims: &mut Aims, random: &mut ChaCha12Rng) -> Vec<Window> {
         let forbids_holds = |fault: &String| fault == CRASH_AT || fault == timed_fault(CrashEffect::Hold);
         if self.banned.iter().any(forbids_holds) {
             return Vec::new();
         }
-        let mut looks = self.looks(0, aims);
-        if looks.is_empty() && aims.episodes % SECOND_LOOK_EVERY == SECOND_LOOK_EVERY - 1 {
-            looks = self.looks(1, aims);
+        let mut probes = self.probes(0, aims);
+        if probes.is_empty() && aims.episodes % SECOND_PROBE_EVERY == SECOND_PROBE_EVERY - 1 {
+            probes = self.probes(1, aims);
         }
-        let count = (self.options.per_episode * factor).saturating_sub(looks.len());
-        let windows = [self.windows(count, looks.first().map(|look| look.role), aims, random), looks];
+        let count = (self.options.per_episode * factor).saturating_sub(probes.len());
+        let windows = [self.windows(count, probes.first().map(|probe| probe.role), aims, random), probes];
         aims.episodes += usize::from(!windows[0].is_empty());
-        // A window may end the episode, so the looks come first.
+        // A window may end the episode, so the probes come first.
         windows.into_iter().rev().flatten().collect()
     }
 
-    /// The looks of one episode, at activities that have had `earlier` looks and have shown nothing.
-    pub(crate) fn looks(&self, earlier: u64, aims: &mut Aims) -> Vec<Window> {
+    /// The probes of one episode, for activities that have had `earlier` probes and have shown nothing.
+    pub(crate) fn probes(&self, earlier: u64, aims: &mut Aims) -> Vec<Window> {
         let is_unseen =
             |activity: &Event| self.this_hunt.activities.get(&activity.id).is_none_or(Vec::is_empty);
         let mut windows = Vec::new();
         for activity in
             self.layout.activities().filter(|activity| self.is_allowed(activity) && is_unseen(activity))
         {
-            let looks = aims.looks.entry(activity.id.clone()).or_default();
-            if *looks == earlier && windows.len() < LOOKS_MAX {
-                *looks += 1;
+            let probes = aims.probes.entry(activity.id.clone()).or_default();
+            if *probes == earlier && windows.len() < PROBES_MAX {
+                *probes += 1;
                 windows.push(Window {
                     role: self.layout.roles[0],
                     activity: activity.clone(),
@@ -180,7 +180,7 @@ impl WindowChooser<'_> {
         windows
     }
 
-    /// The windows of one episode. They are all for a cluster of one node, or none of them is, as with a look at this role.
+    /// The windows of one episode. They are all for a cluster of one node, or none of them is, as with a probe of this role.
     pub(crate) fn windows(
         &self,
         count: usize,
@@ -360,11 +360,11 @@ mod tests {
     }
 
     #[test]
-    fn each_unseen_activity_gets_one_look_in_each_pass() {
+    fn each_unseen_activity_gets_one_probe_in_each_pass() {
         let (layout, nothing, seen, mut aims) = (layout(), Ledger::default(), seen(), Aims::default());
         let chooser = chooser(&layout, &nothing, &seen);
-        let looks = [0, 0, 1].map(|earlier| chooser.looks(earlier, &mut aims).len());
-        assert_eq!(looks, [5, 0, 5]);
+        let probes = [0, 0, 1].map(|earlier| chooser.probes(earlier, &mut aims).len());
+        assert_eq!(probes, [5, 0, 5]);
     }
 
     #[test]

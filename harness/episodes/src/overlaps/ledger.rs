@@ -79,7 +79,7 @@ impl Ledger {
         (cells().filter(|tries| tries.done > 0).count(), cells().count())
     }
 
-    /// The operations that ordinary calls make again and again. One that a look has seen only once, such as that of a snapshot, came by chance.
+    /// The operations that ordinary calls make again and again. One that a probe has seen only once, such as that of a snapshot, came by chance.
     pub(super) fn points_of_calls(&self) -> Vec<&String> {
         let passes = self.activities.get(CALLS).map_or(&[][..], Vec::as_slice);
         let is_second_pass = |(at, point): &(usize, &String)| {

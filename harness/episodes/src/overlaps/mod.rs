@@ -141,12 +141,12 @@ impl Event {
     }
 }
 
-/// One try of a cell, or a look at the operations of an activity.
+/// One try of a cell, or a probe, which notes the operations of an activity.
 #[derive(Clone, Debug)]
 pub struct Window {
     pub role: Role,
     pub activity: Event,
-    /// `None` for a look.
+    /// `None` for a probe.
     pub overlap: Option<Overlap>,
 }
 

@@ -1,4 +1,4 @@
-//! Reads from the files of a run what its looks have seen, and which of its windows have worked.
+//! Reads from the files of a run what its probes have seen, and which of its windows have worked.
 //!
 //! Invariant: each window has one `crash-at`, and the faults of its second event are those between `after: held` and the end of that.
 
@@ -40,7 +40,7 @@ fn faults_of_windows(plan: &FaultPlan) -> Vec<Faults> {
     windows
 }
 
-/// What a run adds to the ledger. Without a verdict, only its looks count.
+/// What a run adds to the ledger. Without a verdict, only its probes count.
 pub fn of_run(windows: &[Window], run: &Run) -> Ledger {
     let Some((plan, record)) = run.plan.suite.faults.as_ref().zip(run.record.as_ref()) else {
         return Ledger::default();

@@ -94,7 +94,7 @@ impl Hunt<'_> {
                 guide.windows = self.windows(&guide, random);
                 let first = guide.windows.first()?;
                 (guide.has_all_workloads, guide.has_single_node) = (true, first.role == Role::Only);
-                // A look at a grown cluster would see operations that a new one never makes.
+                // A probe of a grown cluster would see operations that a new one never makes.
                 if first.overlap.is_some() {
                     self.add_start(&mut guide);
                 }

@@ -75,8 +75,8 @@ pub(super) fn faults_of(plan: &Plan) -> Vec<Fault> {
             class: class.clone(),
             point,
         };
-        let is_look = nemesis::settings::count(&planned.params, "skip").is_ok_and(|skip| skip > 100);
-        if nemesis::faults::strikes_at_files(&planned.kind, &planned.params) && !is_look {
+        let is_probe = nemesis::settings::count(&planned.params, "skip").is_ok_and(|skip| skip > 100);
+        if nemesis::faults::strikes_at_files(&planned.kind, &planned.params) && !is_probe {
             let armed = ArmedPoints::new(&planned.params).points;
             let points = if armed == ["any"] { POINTS.to_vec() } else { armed };
             faults.extend(points.iter().map(|point| fault(Some(point.to_string()))));
