@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use hunt::finding::Finding;
-use judge::{JudgeLimits, Judgement};
+use judge::{JudgeLimits, Judged, Judgement};
 use report::Style;
 use report::terminal::wrap;
 use report::timeline::{self, Focus, RunTimeline};
@@ -91,11 +91,12 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     Ok(Exit::AsExpected)
 }
 
-/// The title of the violation of this check, as the page of the run has it.
-pub(super) fn title(run: &Path, check: &judge::Check) -> Option<String> {
+/// The title of the stored violation of this check, as the page of the run has it.
+pub(super) fn title(run: &Path, name: &str) -> Option<String> {
     let (dir, judgement) = read(run).ok()?;
-    let check = judge::proof::completed(check, &judgement.recorded.history);
-    Some(RunTimeline::from_check(&dir, &judgement, Some(&check)).violation?.title)
+    let stored = Judged::read_with_calls(&dir, &judgement.recorded.history).ok()?;
+    let check = stored.checks.iter().find(|check| check.name == name && check.is_unexpected())?;
+    Some(RunTimeline::from_check(&dir, &judgement, Some(check)).violation?.title)
 }
 
 /// The draft of a bug report about a run.

@@ -227,6 +227,25 @@ fn only_one_macro_chooses_a_language() {
     }
 }
 
+/// A file of an older release is converted when it is read, so no code that judges or words a result knows of such releases.
+#[test]
+fn only_the_reader_of_a_format_calls_its_conversion() {
+    let exempt = [
+        "harness/rundir/src/layout.rs",
+        "harness/judge/src/judged.rs",
+        "harness/hunt/src/results.rs",
+        "harness/hunt/src/found/mod.rs",
+        "harness/hunt/src/lifecycle/gate.rs",
+        "harness/hunt/src/lifecycle/record.rs",
+        "harness/answers/src/profile/file.rs",
+    ];
+    let mut files = Vec::new();
+    ["src", "harness", "xtask"].iter().for_each(|folder| sources(&root().join(folder), &mut files));
+    files.retain(|file| !exempt.iter().any(|path| file.ends_with(path)));
+    files.retain(|file| !file.with_extension("").iter().any(|part| part == "older_releases"));
+    refuse_in(files, &["older_releases::", "older_releases as "]);
+}
+
 /// Any text may quote a store, and `util::printable` escapes it only on its way through `util::stdout` and `util::stderr`.
 #[test]
 fn all_output_goes_through_the_functions_that_escape_it() {

@@ -93,7 +93,7 @@ pub struct Answer {
     pub violations: Vec<Violation>,
     /// The violations that the store shows without any fault.
     pub without_fault: Vec<Violation>,
-    /// The violated checks that only relay the store's own error messages. Older releases have them only in `notes`.
+    /// The violated checks that only relay the store's own error messages.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub complaints: Option<Vec<String>>,
     pub not_tested: Option<NotTested>,
@@ -397,14 +397,6 @@ impl Answer {
     /// `question/cell`.
     pub fn id(&self) -> String {
         format!("{}/{}", self.question, self.cell)
-    }
-
-    /// The checks `never` and `assertions`, if they are violated, in an answer of any release.
-    pub(crate) fn complaints(&self) -> Vec<&str> {
-        if let Some(checks) = &self.complaints {
-            return checks.iter().map(String::as_str).collect();
-        }
-        self.notes.iter().filter_map(|note| rundir::older_releases::complaint(&note.en)).collect()
     }
 
     /// The exit code that this row alone would give.

@@ -50,7 +50,7 @@ impl Answer {
         parts.join(&localized!(language, "，", ", "))
     }
 
-    /// An answer of an older release has only the lengths of its outages.
+    /// An answer without a [`Service`] has only the lengths of its outages.
     pub(crate) fn known_service(&self, numbers: &Numbers) -> Service {
         let outage = |ms| Outage { ms, lasted_until_healing: false, after_healing_ms: None, has_ended: true };
         self.service.unwrap_or(Service {

@@ -14,6 +14,7 @@ mod isolation;
 mod nodes;
 mod notes;
 mod observation;
+mod older_releases;
 pub mod profile;
 mod rows;
 mod sentences;

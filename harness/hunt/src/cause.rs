@@ -104,7 +104,7 @@ pub struct FindingCause {
     /// The classes of the faults before the violation of the example, each with a phrase for people. A varied setting is a class too.
     #[serde(rename = "events")]
     pub fault_classes: BTreeMap<String, String>,
-    /// The Chinese phrase for each class of faults. Results of older releases have none.
+    /// The Chinese phrase for each class of faults.
     #[serde(default, rename = "events_zh", skip_serializing_if = "BTreeMap::is_empty")]
     pub fault_classes_in_chinese: BTreeMap<String, String>,
     /// The classes that all occurrences have in common. They are a part of the id.

@@ -15,7 +15,7 @@ use super::true_speed::TrueSpeed;
 pub struct Finding {
     /// The violated checks, each with its sentence. The worst comes first.
     pub violated: Vec<(String, String)>,
-    /// Which promise was broken, if `lease-expiry` is among them. Results of older releases have it only in that sentence.
+    /// Which promise was broken, if `lease-expiry` is among them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lease: Option<checker::verdict::LeaseViolation>,
     pub seed: u64,

@@ -24,6 +24,7 @@ pub mod lifecycle;
 pub mod merge;
 mod occurrence;
 mod old_ids;
+mod older_releases;
 pub mod results;
 mod same_cause;
 #[cfg(test)]

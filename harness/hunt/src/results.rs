@@ -16,6 +16,7 @@ use util::files;
 use util::files::named;
 
 use super::lifecycle::{Timestamp, run_time};
+use super::older_releases;
 use super::summary::{FORMAT, Summary};
 
 const EARLIER: &str = ".earlier-";
@@ -203,6 +204,7 @@ impl StoredResult {
             return Err("a newer raftcheck wrote it; read it with that release".to_owned());
         }
         let mut summary: Summary = serde_json::from_value(json).map_err(no_result)?;
+        older_releases::convert(&mut summary);
         let accepted = summary.kept_going.iter_mut().flat_map(|part| &mut part.accepted);
         for finding in summary.findings.iter_mut().chain(accepted) {
             finding.moved_to = beside(file, &finding.directory);

@@ -204,19 +204,6 @@ fn a_title_says_what_the_audit_or_the_proof_of_a_lease_has_shown() {
         titles(vec![stale(&["network"]), replica]),
         ["2 x A leader lacked an acknowledged write after a network fault"]
     );
-    for (proof, title) in [
-        ("lease-1 expired early: a read found no key", "A lease expired too early"),
-        ("lease-1 did not expire: its TTL is 2 s", "A lease did not expire"),
-        ("lease-1 came back after it had expired: a read", "An expired lease came back"),
-    ] {
-        let mut lease = finding("lease-expiry", &["kill"], "lease");
-        lease.cause.as_mut().unwrap().is_distinctive = false;
-        lease.violated = vec![("lease-expiry".to_owned(), proof.to_owned())];
-        assert_eq!(lease.title(), format!("{title} after a kill"));
-        // Only a result of an older release is titled by its sentence.
-        lease.lease = Some(checker::verdict::LeaseViolation::DidNotExpire);
-        assert_eq!(lease.title(), "A lease did not expire after a kill");
-    }
 }
 
 #[test]

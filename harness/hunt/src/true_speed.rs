@@ -248,7 +248,7 @@ mod tests {
                 node,
                 at: 0,
                 status,
-                is_by_signal: None,
+                is_by_signal: false,
                 last,
                 words: Some(words.to_owned()),
                 is_failed_start,

@@ -108,9 +108,8 @@ mod tests {
         dir.write_plan(&Plan::draw(suite(), "", &[], 1).unwrap()).unwrap();
         dir.write_record(&with_crashes(&["n1", "n3"])).unwrap();
         let judged = crate::look(&dir, &JudgeLimits::default()).unwrap().judged;
-        let mut older = Judged { checks: vec![violated(NODES_STAY_UP)], ..judged };
-        older.add_missing_harms(dir.path());
-        assert_eq!(older.checks[0].harm(), Harm::ClusterDown);
+        Judged { checks: vec![violated(NODES_STAY_UP)], ..judged }.write(&dir).unwrap();
+        assert_eq!(Judged::read(&dir).unwrap().checks[0].harm(), Harm::ClusterDown);
     }
 
     #[test]

@@ -1,8 +1,9 @@
 //! The result of one run: what `verdict.json` holds and every reporter shows.
 
-use std::io;
 use std::path::{Path, PathBuf};
+use std::{fs, io};
 
+use checker::history::Recording;
 use checker::properties::Harm;
 use checker::verdict::Actor;
 use checker::verdict::{Coverage, Verdict};
@@ -12,8 +13,8 @@ use serde::{Deserialize, Serialize};
 use util::exit::{Exit, Failure};
 
 use super::exercised::Exercised;
-use super::harm;
 use super::rule::RuleVerdict;
+use super::{harm, older_releases};
 
 const FILE: &str = "verdict.json";
 
@@ -80,22 +81,19 @@ pub struct Judged {
 impl Judged {
     /// Reads `verdict.json`. The error names the file.
     pub fn read(dir: &RunDir) -> io::Result<Self> {
-        dir.read_json(FILE)
+        Ok(older_releases::convert(dir.read_json(FILE)?, dir.path()))
     }
 
-    /// Reads the bytes of a `verdict.json`. Other crates call this, so that the reader is compiled once.
-    pub fn from_json(bytes: &[u8]) -> serde_json::Result<Self> {
-        serde_json::from_slice(bytes)
+    /// Reads the `verdict.json` in a folder, even if this release cannot open the rest of its run.
+    pub fn read_in(folder: &Path) -> io::Result<Self> {
+        Ok(older_releases::convert(serde_json::from_slice(&fs::read(folder.join(FILE))?)?, folder))
     }
 
-    /// Gives the violations in a verdict of an older release the harms that the files of its run show, if those can be read.
-    pub fn add_missing_harms(&mut self, run: &Path) {
-        if self.checks.iter().any(|check| check.is_violated() && check.harm.is_none())
-            && let Ok(dir) = RunDir::open(run)
-            && let Ok(plan) = dir.plan()
-        {
-            harm::assign(&mut self.checks, &plan.suite, dir.record().ok().as_ref());
-        }
+    /// Like [`Self::read`], for a caller that follows the proofs to their calls in the history of the run.
+    pub fn read_with_calls(dir: &RunDir, history: &Recording) -> io::Result<Self> {
+        let mut judged = Self::read(dir)?;
+        judged.checks.iter_mut().for_each(|check| older_releases::convert_proof(check, history));
+        Ok(judged)
     }
 
     /// The bare command of [`Self::reproduce`].
@@ -140,9 +138,9 @@ pub struct Check {
     pub expected: Expected,
     /// Milliseconds that the judgement took.
     pub took_ms: u64,
-    #[serde(deserialize_with = "rundir::older_releases::verdicts::read")]
+    #[serde(deserialize_with = "older_releases::verdict")]
     pub verdict: Verdict,
-    /// What its violation shows in this run. The results of older releases do not say.
+    /// What its violation shows in this run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) harm: Option<Harm>,
     /// What was measured for a claim that holds.

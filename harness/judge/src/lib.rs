@@ -52,6 +52,7 @@ mod load_calls;
 mod load_failures;
 mod measures;
 mod mixed;
+mod older_releases;
 mod processes;
 mod promise;
 pub mod proof;
@@ -482,9 +483,8 @@ fn lasted(recorded: &RecordedRun) -> u64 {
 
 /// Which step was missed, what was awaited, and the last view of every node.
 fn missed_in_words(plan: &Plan, missed: &StepFailure) -> String {
-    let file = plan.file.as_deref().or_else(|| rundir::older_releases::suite_file(&plan.command));
     // A question that was asked by its name lies in the program.
-    let place = file.map_or_else(
+    let place = plan.file.as_ref().map_or_else(
         || format!("line {} of the suite", missed.line),
         |file| format!("{file}:{}", missed.line),
     );

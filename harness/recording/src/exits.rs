@@ -227,7 +227,7 @@ impl Exits {
         let roster = self.members.roster();
         record.exits = self.noted.iter().map(|exit| exit.with_members(&roster)).collect();
         record.roster = Some(roster);
-        record.exits_of_new_members = Some(self.cluster.exits_of_new_members());
+        record.exits_of_new_members = self.cluster.exits_of_new_members();
         record.first_kill_after_sigterm = self.first_kill_after_sigterm;
         record.deaths = self.cluster.process_deaths().into_iter().map(death).collect();
     }
@@ -249,7 +249,7 @@ fn record_of(node: NodeId, at: Nanos, status: ExitStatus, is_failed_start: bool)
         node: node.to_string(),
         at,
         status: status.to_string(),
-        is_by_signal: Some(status.code().is_none()),
+        is_by_signal: status.code().is_none(),
         last: String::new(),
         words: None,
         is_failed_start,

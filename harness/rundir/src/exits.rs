@@ -8,7 +8,7 @@ use cluster::crash_message::Alarm;
 use serde::{Deserialize, Serialize};
 use stores::system::NodeId;
 
-use crate::{RunRecord, older_releases};
+use crate::RunRecord;
 
 /// The signals with which a command stops a process.
 const STOP_SIGNALS: [&str; 3] = ["SIGTERM", "SIGINT", "SIGKILL"];
@@ -29,9 +29,9 @@ pub struct ExitRecord {
     /// When, in nanoseconds since the start of the run.
     pub at: u64,
     pub status: String,
-    /// Whether the process died by a signal, and so has no exit code. Older runs have `None`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub is_by_signal: Option<bool>,
+    /// Whether the process died by a signal, and so has no exit code.
+    #[serde(default)]
+    pub is_by_signal: bool,
     /// The last lines that it printed. They are not read if the exit is expected.
     pub last: String,
     /// The one line that says best why it exited.
@@ -50,8 +50,7 @@ impl ExitRecord {
 
     /// Whether the process called `exit`, and did not die by a signal.
     pub fn has_exit_code(&self) -> bool {
-        self.is_by_signal
-            .map_or_else(|| older_releases::is_exit_code(&self.status), |is_by_signal| !is_by_signal)
+        !self.is_by_signal
     }
 
     /// The lines of `last` as the node printed them.

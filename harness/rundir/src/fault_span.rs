@@ -108,7 +108,7 @@ impl FaultSpan {
             id: Some(line.id),
             kind: line.fault.clone(),
             target: line.what.clone(),
-            bare_target: line.bare_target(),
+            bare_target: line.bare_target().to_owned(),
             start,
             outcome,
             undone: None,

@@ -18,7 +18,7 @@ use serde::{Deserialize, Serialize, Serializer};
 pub use util::files::named;
 use util::{files, output_folder, shell};
 
-use crate::older_releases::record::Format1;
+use crate::older_releases::{self, record::Format1};
 use crate::plan::Plan;
 use crate::{
     ExitRecord, FaultLine, FaultSpan, Limitation, RunRecord, Started, StepRecord, TrafficSample,
@@ -169,7 +169,7 @@ impl RunDir {
     }
 
     pub fn plan(&self) -> io::Result<Plan> {
-        self.read_json(PLAN)
+        Ok(older_releases::convert_plan(self.read_json(PLAN)?, || self.release()))
     }
 
     pub fn write_plan(&self, plan: &Plan) -> io::Result<()> {
@@ -179,7 +179,10 @@ impl RunDir {
     /// Fails with `NotFound` if the recording process has not reached the end of the run.
     pub fn record(&self) -> io::Result<RunRecord> {
         let record: RunRecord = self.read_json(RECORD)?;
-        Ok(if record.format <= 1 { self.read_json::<Format1>(RECORD)?.convert(record) } else { record })
+        if record.format > 1 {
+            return Ok(record);
+        }
+        Ok(self.read_json::<Format1>(RECORD)?.convert(record, &self.fault_lines()))
     }
 
     pub fn write_record(&self, record: &RunRecord) -> io::Result<()> {
@@ -207,7 +210,7 @@ impl RunDir {
 
     /// The lines of `faults.jsonl`, as far as they can be read.
     pub fn fault_lines(&self) -> Vec<FaultLine> {
-        self.lines("faults.jsonl")
+        self.lines("faults.jsonl").into_iter().map(older_releases::convert_fault).collect()
     }
 
     /// The faults of `faults.jsonl` and the injections at crash points of `run.json`, in the order of their starts.
@@ -329,7 +332,7 @@ mod tests {
 
     #[test]
     fn the_record_lists_the_unexpected_exits_and_the_unreached_data_for_scripts() {
-        let exit = |at: u64| json!({ "node": "n1", "at": at, "status": "exit status: 1", "last": "" });
+        let exit = |at: u64| json!({ "node": "n1", "at": at, "status": "exit status: 1", "is_by_signal": false, "last": "" });
         let mut exits = json!([exit(1), exit(2)]);
         (exits[0]["facts"], exits[1]["facts"]) = (json!({ "was_damaged": true }), json!({}));
         let data = json!({ "node": 1, "paths": ["/var/kv"] });

@@ -92,9 +92,9 @@ pub struct RunRecord {
     /// The nodes whose stored data a fault has damaged.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub damaged: Vec<NodeId>,
-    /// The members that a fault had to start more than once after adding them. Older runs have `None`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub exits_of_new_members: Option<Vec<NewMemberExits>>,
+    /// The members that a fault had to start more than once after adding them.
+    #[serde(default)]
+    pub exits_of_new_members: Vec<NewMemberExits>,
     /// When a stop with SIGTERM first turned into a kill.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub first_kill_after_sigterm: Option<Nanos>,
@@ -277,7 +277,7 @@ impl RunRecord {
             processor_ns: 0,
             exits: Vec::new(),
             damaged: Vec::new(),
-            exits_of_new_members: None,
+            exits_of_new_members: Vec::new(),
             first_kill_after_sigterm: None,
             first_passes: Vec::new(),
             recovered_after: None,
@@ -387,7 +387,7 @@ pub struct FaultLine {
     pub fault: String,
     /// The target of the fault.
     pub what: String,
-    /// The target without the words that only repeat the kind: "n2" for a `pause` of "n2 paused". Older runs have `None`.
+    /// The target without the words that only repeat the kind: "n2" for a `pause` of "n2 paused". The reader adds it where a file lacks it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub target: Option<String>,
     #[serde(flatten)]
@@ -396,8 +396,8 @@ pub struct FaultLine {
 
 impl FaultLine {
     /// The target in the words that follow the kind of the fault.
-    pub(crate) fn bare_target(&self) -> String {
-        self.target.clone().unwrap_or_else(|| older_releases::bare_target(&self.fault, &self.what))
+    pub(crate) fn bare_target(&self) -> &str {
+        self.target.as_ref().unwrap_or(&self.what)
     }
 
     /// One line for people.

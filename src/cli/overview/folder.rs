@@ -198,10 +198,7 @@ impl Results {
 
 /// An archive that follows links has the newest run twice.
 fn is_copy_of_latest(path: &Path) -> bool {
-    let original = || {
-        let judged = Judged::from_json(&fs::read(path.join("verdict.json")).ok()?).ok()?;
-        Some(path.with_file_name(judged.directory.file_name()?))
-    };
+    let original = || Some(path.with_file_name(Judged::read_in(path).ok()?.directory.file_name()?));
     path.ends_with(layout::LATEST) && original().is_some_and(|original| original != path && original.is_dir())
 }
 
@@ -213,11 +210,8 @@ impl StoredRun {
     /// Reads a stored run. If the command that reproduces it names the run directory, that path becomes
     /// `dir`.
     fn read(dir: &Path) -> io::Result<Self> {
-        let mut judged = Judged::from_json(&fs::read(dir.join("verdict.json"))?)?;
-        judged.add_missing_harms(dir);
-        let is_old_episode =
-            judged.suite == "hunt" && rundir::older_releases::lacks_folder(&judged.reproduce);
-        let has_command = !is_old_episode && judged.reproduce != layout::reproduce(&judged.directory);
+        let mut judged = Judged::read_in(dir)?;
+        let has_command = judged.reproduce != layout::reproduce(&judged.directory);
         if !has_command {
             judged.reproduce = layout::reproduce(dir);
         }

@@ -82,7 +82,7 @@ fn findings(folder: &Path, runs: &[&StoredRun]) -> Vec<Finding> {
         let Some(check @ Check { verdict: Verdict::Violated(found), .. }) = worst else { continue };
         let place = format!("{} was violated in {}, on {}", check.name, run.judged.suite, run.judged.cluster);
         let finding = findings.entry((severity(check), place.clone())).or_insert_with(|| {
-            let (title, sentences) = match crate::cli::explain::title(&run.directory, check) {
+            let (title, sentences) = match crate::cli::explain::title(&run.directory, &check.name) {
                 Some(title) => (title, vec![format!("{place}."), found.summary.clone()]),
                 None => (place, vec![found.summary.clone()]),
             };

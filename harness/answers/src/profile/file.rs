@@ -13,7 +13,8 @@ use util::exit::Failure;
 use util::files;
 
 use super::gate::{Baseline, Comparison};
-use super::{FORMAT, Profile, Selection, render};
+use super::{Cell, FORMAT, Profile, Selection, render};
+use crate::older_releases;
 
 /// The folder with the run directories, beside the files.
 pub const RUNS: &str = "profile-runs";
@@ -33,6 +34,7 @@ pub fn is_saved(file: &Path) -> bool {
 
 pub fn read(file: &Path) -> Result<Profile, Failure> {
     let mut profile: Profile = merge::read(file, "a saved profile", FORMAT)?;
+    older_releases::convert(&mut profile);
     let folder = folder_of(file);
     profile.change_paths(&|path| Some(normalized(&folder.join(path))));
     Ok(profile)
@@ -108,8 +110,7 @@ impl Profile {
                 required
                     .extend(calibration.control.violations.iter_mut().map(|violation| &mut violation.page));
             }
-            let cells = column.cells.values_mut();
-            for answer in cells.flat_map(|cell| cell.answer.iter_mut().chain(&mut cell.earlier_answers)) {
+            for answer in column.cells.values_mut().flat_map(Cell::answers_mut) {
                 for run in &mut answer.runs {
                     run.page = run.page.as_deref().and_then(change);
                 }

@@ -81,8 +81,8 @@ pub(super) fn loses_writes(answer: &Answer) -> bool {
 }
 
 pub(super) fn new_complaints(before: &Answer, now: &Answer) -> Vec<String> {
-    let known = before.complaints();
-    now.complaints().into_iter().filter(|check| !known.contains(check)).map(str::to_owned).collect()
+    let known = before.complaints.as_deref().unwrap_or_default();
+    now.complaints.iter().flatten().filter(|check| !known.contains(check)).cloned().collect()
 }
 
 fn names<'a>(violations: impl IntoIterator<Item = &'a Violation>) -> impl Iterator<Item = &'a str> {

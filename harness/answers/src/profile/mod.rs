@@ -282,6 +282,11 @@ impl Column {
 }
 
 impl Cell {
+    /// The answer, and those of the earlier attempts.
+    pub(crate) fn answers_mut(&mut self) -> impl Iterator<Item = &mut Answer> {
+        self.answer.iter_mut().chain(&mut self.earlier_answers)
+    }
+
     fn pending(row: &RowHeading) -> Self {
         Self { scenario: row.scenario, ..Self::default() }
     }

@@ -91,7 +91,7 @@ impl KnownOutages<'_> {
     /// An upper bound of the time in all runs of the baseline. `None` if one of them gives none.
     fn longest(&self, measure: Measure) -> Option<u64> {
         let Some(deciding) = &self.before.service else {
-            return at_most_in_older_release(self.before.numbers.as_ref()?, measure);
+            return at_most_by_length(self.before.numbers.as_ref()?, measure);
         };
         let mut services = self.before.runs.iter().filter_map(|run| self.service_of(run));
         services.try_fold(at_most(deciding, measure)?, |longest, service| {
@@ -149,8 +149,8 @@ fn at_most(service: &Service, measure: Measure) -> Option<u64> {
     }
 }
 
-/// An older release saved only the length of an outage. The healing may have ended one that fills most of the fault.
-fn at_most_in_older_release(numbers: &Numbers, measure: Measure) -> Option<u64> {
+/// For an answer without a [`Service`], which has only the length of an outage. The healing may have ended one that fills most of the fault.
+fn at_most_by_length(numbers: &Numbers, measure: Measure) -> Option<u64> {
     let ms = match measure.calls {
         Calls::Writes => numbers.writes_unavailable_ms?,
         Calls::Reads => numbers.reads_unavailable_ms?,

@@ -305,8 +305,7 @@ fn a_new_row_and_the_control_run_fail_only_with_a_new_violation() {
 #[test]
 fn a_new_complaint_of_the_store_is_a_worsening() {
     let complaining = |mut profile: Profile| {
-        let cell = first_cell(&mut profile);
-        for answer in cell.answer.iter_mut().chain(&mut cell.earlier_answers) {
+        for answer in first_cell(&mut profile).answers_mut() {
             answer.complaints = Some(vec!["never".to_owned()]);
         }
         profile
@@ -318,6 +317,7 @@ fn a_new_complaint_of_the_store_is_a_worsening() {
     let mut of_older_release = quiet.clone();
     let en = "The store itself reported an error (`never`): n1 printed a line".to_owned();
     first_answer(&mut of_older_release).notes.push(Bilingual { en, zh: String::new() });
+    crate::older_releases::convert(&mut of_older_release);
     assert_eq!(gated(&of_older_release, &complaining(quiet)), (Exit::AsExpected, false));
 
     for (fault_model, exit) in [(FaultModel::Inside, Exit::Differs), (FaultModel::Outside, Exit::AsExpected)]

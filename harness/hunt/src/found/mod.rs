@@ -20,6 +20,7 @@ use yaml::diagnostics::Diagnostics;
 
 pub use self::wanted::Wanted;
 use super::lifecycle::{FailureRate, FindingState, Timestamp};
+use super::older_releases;
 
 /// The usual folder.
 pub const FOLDER: &str = "raftcheck-found";
@@ -201,7 +202,10 @@ impl Header {
             fixed_in: field(FIXED_IN),
             required: field("requires").and_then(|text| serde_json::from_str(&text).ok()),
             proven_needs: field("needs").and_then(|text| serde_json::from_str(&text).ok()),
-            check: text.lines().map_while(|line| line.strip_prefix("# ")).find_map(violated_check),
+            check: text
+                .lines()
+                .map_while(|line| line.strip_prefix("# "))
+                .find_map(older_releases::violated_check),
             source: field("shrunk-from"),
             state: field(STATE)
                 .and_then(|text| RECORDED_STATES.into_iter().find(|state| state.words() == text.trim())),
@@ -237,14 +241,6 @@ impl Header {
         ];
         fields.into_iter().filter_map(|(name, value)| Some(format!("{name}: {}", value.as_ref()?))).collect()
     }
-}
-
-/// The name of the check, if a line of a header has the sentence of its violation.
-fn violated_check(line: &str) -> Option<String> {
-    let name = rundir::older_releases::violated_check(line)?;
-    let is_check =
-        [judge::AUDIT, judge::RECOVERS, judge::NODES_STAY_UP, "never", "assertions"].contains(&name);
-    (is_check || checker::properties::find(name).is_some()).then(|| name.to_owned())
 }
 
 /// Records in a kept suite that its finding is fixed, in this store if that is known, or back again. So a hunt in another checkout can tell a regression.

@@ -21,10 +21,11 @@ use util::exit::{Exit, Failure};
 use super::retest::Aim;
 use super::retest::Retests;
 use super::review::StoreChange;
-use super::{FindingState, Observation, Review, legacy};
+use super::{FindingState, Observation, Review};
 use crate::cause::FailedRun;
 use crate::finding::Finding;
 use crate::found::KeptSuite;
+use crate::older_releases::observations;
 use crate::results;
 
 /// The file in a run directory, and its version.
@@ -54,9 +55,11 @@ impl GateFile {
         let file: Option<Self> =
             fs::read(run.join(FILE)).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
         match file.filter(|file| file.format <= FORMAT) {
-            Some(file) if file.observations.is_empty() => {
-                file.findings.iter().map(|review| legacy::of_gate(review, &file.fingerprint, run)).collect()
-            }
+            Some(file) if file.observations.is_empty() => file
+                .findings
+                .iter()
+                .map(|review| observations::of_gate(review, &file.fingerprint, run))
+                .collect(),
             file => file.map(|file| file.observations).unwrap_or_default(),
         }
     }

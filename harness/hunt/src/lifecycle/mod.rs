@@ -28,7 +28,6 @@
 
 pub mod gate;
 mod known;
-mod legacy;
 mod nearest;
 mod observation;
 mod rate;
@@ -42,7 +41,7 @@ mod tests;
 mod time;
 
 pub use observation::Observation;
-pub(crate) use observation::run_name;
+pub(crate) use observation::{FindingRef, Observed, run_name};
 pub use rate::FailureRate;
 pub use review::{FindingState, Review};
 pub use source::Source;

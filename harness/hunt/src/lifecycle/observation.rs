@@ -12,47 +12,47 @@ use super::{FailureRate, FindingState, Review, Timestamp};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Observation {
-    pub(super) finding: FindingRef,
+    pub(crate) finding: FindingRef,
     /// The fingerprint of the store. Results of release 0.1.1 have none.
-    pub(super) store: Option<String>,
+    pub(crate) store: Option<String>,
     /// The start of the command that made it. The observations of the newest command decide whether a finding still fails.
-    pub(super) command: Timestamp,
-    pub(super) time: Timestamp,
+    pub(crate) command: Timestamp,
+    pub(crate) time: Timestamp,
     /// The [`run_name`] of the run, if it is about one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(super) run: Option<String>,
+    pub(crate) run: Option<String>,
     #[serde(flatten)]
-    pub(super) result: Observed,
+    pub(crate) result: Observed,
 }
 
 /// A finding and one of its suites, as the command knew them.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-pub(super) struct FindingRef {
+pub(crate) struct FindingRef {
     /// The store or suite that was hunted, with its settings.
-    pub(super) subject: String,
-    pub(super) id: String,
+    pub(crate) subject: String,
+    pub(crate) id: String,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) title: Option<String>,
+    pub(crate) title: Option<String>,
     /// The id of the finding that it was merged into.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) same_as: Option<String>,
+    pub(crate) same_as: Option<String>,
     /// The file of the kept suite.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) suite: Option<String>,
+    pub(crate) suite: Option<String>,
     /// How often that suite failed on the store that had the bug.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) rate: Option<FailureRate>,
+    pub(crate) rate: Option<FailureRate>,
     /// The command line that runs the suite, for the reader who wants more passes.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) rerun: Option<String>,
+    pub(crate) rerun: Option<String>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
-    pub(super) is_accepted: bool,
+    pub(crate) is_accepted: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", tag = "result")]
-pub(super) enum Observed {
+pub(crate) enum Observed {
     /// A hunt has reported the finding. Its result or the header of its suite says so.
     Reported,
     /// The finding has come back `count` times, and the command reports it under the id `found_as`.

@@ -13,7 +13,8 @@ use super::gate::GateFile;
 use super::observation::{FindingRef, Observation, Observed, run_name};
 use super::review::Outcome;
 use super::state::{self, is_same_store};
-use super::{FindingState, Review, Source, Timestamp, legacy};
+use super::{FindingState, Review, Source, Timestamp};
+use crate::older_releases::observations;
 use crate::results::{self, StoredResult};
 
 /// A run lies in SUITE/CELL/RUN below its `--out` folder.
@@ -170,7 +171,7 @@ fn find_runs(folder: &Path, depth: usize, runs: &mut Vec<PathBuf>) {
 
 fn collect(results: &[StoredResult], runs: &[PathBuf]) -> Vec<Observation> {
     let mut all: Vec<Observation> = runs.iter().flat_map(|run| GateFile::observations(run)).collect();
-    let of_older_hunts = legacy::of_results(results, &all);
+    let of_older_hunts = observations::of_results(results, &all);
     all.extend(of_older_hunts);
     for result in results {
         all.extend(reports(result));

@@ -1,9 +1,7 @@
 //! A finding in words: its proof, the faults before it, how often it comes back, and what to do next.
 
 use checker::history::visible;
-use episodes::stored_phrases::translated;
 use report::cut;
-use rundir::older_releases;
 use suite::{Language, localized};
 use util::shell;
 
@@ -192,16 +190,8 @@ impl FindingCause {
 
     /// The faults before it, in one sentence.
     pub fn sentence(&self, language: Language) -> String {
-        let in_chinese = |(class, phrase): (&String, &String)| match self.fault_classes_in_chinese.get(class)
-        {
-            Some(phrase) => phrase.clone(),
-            None => older_releases::phrases::faults_in_chinese(phrase, &|fault| translated(fault, language)),
-        };
-        let phrases: Vec<String> = localized!(
-            language,
-            self.fault_classes.iter().map(in_chinese).collect(),
-            self.fault_classes.values().cloned().collect()
-        );
+        let phrases = localized!(language, &self.fault_classes_in_chinese, &self.fault_classes);
+        let phrases = Vec::from_iter(phrases.values().cloned());
         let faults = phrases.join(&localized!(language, "；", "; "));
         let are_proven =
             self.proven_needs.is_some() && self.fault_classes.keys().all(|class| self.is_needed(class));

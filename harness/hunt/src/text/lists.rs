@@ -8,7 +8,7 @@ use episodes::stored_phrases::translated;
 use events::moment::Moment;
 use report::Style;
 use report::document::Document;
-use rundir::{older_releases, without_numbers};
+use rundir::without_numbers;
 use suite::{Language, localized};
 use util::exit::Exit;
 
@@ -124,12 +124,8 @@ impl Summary {
     /// A line about the data that disk faults could not reach, if there is any.
     /// The first reason stands for all, because the others differ only in the node and the files.
     fn unreached_data(&self) -> Vec<String> {
-        let Some(totals) = &self.exercised else { return Vec::new() };
-        let in_older_result = || totals.vacuous.keys().find_map(|why| older_releases::unreached_data(why));
-        match totals.unreached_data.as_deref().or_else(in_older_result) {
-            Some(why) => vec![visible(why).into_owned()],
-            None => Vec::new(),
-        }
+        let why = self.exercised.as_ref().and_then(|totals| totals.unreached_data.as_deref());
+        Vec::from_iter(why.map(|why| visible(why).into_owned()))
     }
 
     fn has_stopped_early(&self) -> bool {

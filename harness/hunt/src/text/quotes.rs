@@ -36,10 +36,12 @@ impl Summary {
 fn proof_in_chinese(finding: &Finding) -> Option<String> {
     let (name, proof) = finding.violated.first()?;
     let dir = RunDir::open(finding.directory()).ok()?;
-    let check = Judged::read(&dir).ok()?.checks.into_iter().find(|check| check.name == *name)?;
+    let history = judge::history_of(&dir);
+    let checks = Judged::read_with_calls(&dir, &history).ok()?.checks;
+    let check = checks.iter().find(|check| check.name == *name)?;
     match &check.verdict {
         Verdict::Violated(found) if found.summary == *proof => {
-            judge::proof::missed_update_in_chinese(name, found, &judge::history_of(&dir))
+            judge::proof::missed_update_in_chinese(name, found, &history)
         }
         _ => None,
     }

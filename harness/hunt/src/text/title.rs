@@ -10,7 +10,6 @@ use episodes::stored_phrases::translated;
 use judge::{NODES_STAY_UP, RECOVERS, ReplicaDamage};
 use nemesis::traits::{self, FaultClass};
 use report::terminal::shorten;
-use rundir::older_releases;
 use suite::{Language, localized};
 
 use crate::cause::{FindingCause, NEVER_FORMS, NODE_STAYS_DOWN, Trigger, ValueAnomaly, WRONG_VALUE};
@@ -205,10 +204,7 @@ impl Finding {
     }
 
     fn violation(&self, check: &str, language: Language) -> String {
-        let proof = self.violated.iter().find(|(name, _)| name == check && check == names::LEASE_EXPIRY);
-        let lease = proof
-            .and_then(|(_, proof)| self.lease.or_else(|| older_releases::verdicts::lease_violation(proof)));
-        let (zh, en) = match lease {
+        let (zh, en) = match self.lease.filter(|_| check == names::LEASE_EXPIRY) {
             Some(LeaseViolation::ExpiredEarly) => ("租约提前过期", "A lease expired too early"),
             Some(LeaseViolation::DidNotExpire) => ("租约始终没有过期", "A lease did not expire"),
             Some(LeaseViolation::CameBack) => ("已过期的租约再次出现", "An expired lease came back"),
@@ -221,7 +217,7 @@ impl Finding {
     }
 }
 
-/// In Chinese and in English. A wrong list of members has no [`ReplicaDamage`], and nor has a result of an older release.
+/// In Chinese and in English. Not every finding has a [`ReplicaDamage`]: a wrong list of members has none.
 fn replica_damage(damage: Option<ReplicaDamage>) -> (&'static str, &'static str) {
     match damage {
         Some(ReplicaDamage::LostEverywhere) => ("已确认的写入丢失", "An acknowledged write was lost"),

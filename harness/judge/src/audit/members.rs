@@ -5,7 +5,6 @@
 use checker::verdict::{Actor, Evidence, Summary, Verdict};
 use rundir::audit::{MemberList, Removal};
 use rundir::plan::Plan;
-use rundir::{FaultOutcome, FaultSpan, older_releases};
 use stores::ids::list;
 use stores::system::NodeId;
 
@@ -91,28 +90,11 @@ pub(super) fn answer(who: NodeId, members: &MemberList) -> Evidence {
 
 /// The note for the first member that a fault had to start more than once after adding it.
 pub(crate) fn exits_of_new_member(recorded: &RecordedRun) -> Option<String> {
-    let exits = match recorded.record.as_ref().and_then(|record| record.exits_of_new_members.as_ref()) {
-        Some(exits) => *exits.first()?,
-        None => {
-            recorded.faults.spans.iter().flat_map(reports).find_map(older_releases::exits_of_new_member)?
-        }
-    };
+    let exits = recorded.record.as_ref()?.exits_of_new_members.first()?;
     Some(format!(
         "{exits}, and raftcheck started it again. A node may give up while it joins, so that is no violation. Check its log: \
          a node that obeys an old removal stays down without a supervisor"
     ))
-}
-
-/// What a fault has reported about its injection and its end.
-fn reports(span: &FaultSpan) -> impl Iterator<Item = &str> {
-    let injection = match &span.outcome {
-        FaultOutcome::Installed { proof: report, .. } | FaultOutcome::Indeterminate { why: report } => {
-            Some(report)
-        }
-        _ => None,
-    };
-    let end = span.undone.as_ref().map(|undone| &undone.how);
-    [injection, span.undo_failure.as_ref(), end].into_iter().flatten().map(String::as_str)
 }
 
 #[cfg(test)]

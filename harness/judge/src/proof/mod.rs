@@ -9,8 +9,6 @@ mod missed;
 mod tests;
 mod words;
 
-use std::borrow::Cow;
-
 use checker::history::{Op, Operation, Recording};
 use checker::linearizability;
 use checker::properties::names::{
@@ -21,7 +19,6 @@ use damaged::DamagedValue;
 use missed::{KeyKind, MissedUpdate};
 use rundir::Nanos;
 use rundir::layout::RunDir;
-use rundir::older_releases::verdicts::with_calls;
 use suite::Language;
 pub use words::client_name;
 
@@ -113,29 +110,21 @@ fn with_calls_of_loss(check: &str, found: Counterexample, history: &Recording) -
     }
 }
 
-/// A check from the `verdict.json` of any release, with the calls, the kind and the title that an older one did not store.
-pub fn completed(stored: &Check, history: &Recording) -> Check {
-    let mut check = stored.clone();
-    if let Verdict::Violated(found) = &stored.verdict
-        && let Cow::Owned(found) = with_calls(found, history)
-    {
-        let name = &stored.name;
-        check.verdict = Verdict::Violated(if let Some(damaged) = DamagedValue::new(name, &found, history) {
-            damaged.label(found)
-        } else if let Some(missed) = MissedUpdate::new(name, &found, history) {
-            missed.label(found)
-        } else {
-            found
-        });
+/// A counterexample with the kind and the title that its calls show.
+pub(crate) fn labelled(check: &str, found: Counterexample, history: &Recording) -> Counterexample {
+    if let Some(damaged) = DamagedValue::new(check, &found, history) {
+        damaged.label(found)
+    } else if let Some(missed) = MissedUpdate::new(check, &found, history) {
+        missed.label(found)
+    } else {
+        found
     }
-    check
 }
 
 /// Whether the write that `lost-commits` proves lost is known only from a read. A report must not call such a write acknowledged.
 pub fn is_loss_only_read(checks: &[Check], history: &Recording) -> bool {
     checks.iter().filter(|check| check.name == LOST_COMMITS).any(|check| {
         let Verdict::Violated(found) = &check.verdict else { return false };
-        let found = &with_calls(found, history);
         if let Some(missed) = MissedUpdate::new(LOST_COMMITS, found, history) {
             return !missed.is_acknowledged();
         }
@@ -155,14 +144,13 @@ pub fn is_loss_of_run_only_read(run: &Judged) -> bool {
 
 /// A proof in Chinese, without a full stop. `None` unless it consists of calls.
 pub fn in_chinese(check: &str, found: &Counterexample, history: &Recording) -> Option<String> {
-    let found = &with_calls(found, history);
     missed_update_in_chinese(check, found, history)
         .or_else(|| Some(words::calls_in_chinese(&calls_in(found, history)?)))
 }
 
 /// Like [`in_chinese`], but only if the sentence says what is wrong, and does not just list the calls.
 pub fn missed_update_in_chinese(check: &str, found: &Counterexample, history: &Recording) -> Option<String> {
-    Some(MissedUpdate::new(check, &with_calls(found, history), history)?.text(Language::Zh))
+    Some(MissedUpdate::new(check, found, history)?.text(Language::Zh))
 }
 
 /// The operations of a proof, in the order of their invocations. `None` if a piece of its evidence is no call.

@@ -6,7 +6,7 @@ use checker::params::Params;
 use checker::properties::{self, Run};
 use checker::verdict::{Budget, Counterexample, Verdict, ViolationKind};
 
-use super::{client_name, completed, in_chinese, is_loss_only_read, restate_in};
+use super::{client_name, in_chinese, is_loss_only_read, restate_in};
 use crate::{Check, Expected};
 
 const SECOND: u64 = 1_000_000_000;
@@ -100,18 +100,17 @@ fn a_proof_of_an_older_release_is_completed_from_its_history() {
     for calls in [STALE, "n1 write x large; n2 read x truncated"] {
         let history = history(calls);
         let proof = restated("linearizable", &history);
-        let check = Check::new("linearizable", Expected::Holds, Verdict::Violated(proof.clone()));
+        let check = Check::new("linearizable", Expected::Holds, Verdict::Violated(proof));
         let mut stored = serde_json::json!(check);
         let verdict = stored["verdict"].as_object_mut().unwrap();
         verdict.retain(|field, _| field != "kind" && field != "title");
         for item in verdict["evidence"].as_array_mut().unwrap() {
             item.as_object_mut().unwrap().retain(|field, _| field != "actor" && field != "call");
         }
-        let old: Check = serde_json::from_value(stored).unwrap();
+        let mut old: Check = serde_json::from_value(stored).unwrap();
         assert_ne!(old.verdict, check.verdict);
-        assert_eq!(completed(&old, &history).verdict, check.verdict);
-        let Verdict::Violated(old) = &old.verdict else { panic!("{old:?}") };
-        assert_eq!(in_chinese("linearizable", old, &history), in_chinese("linearizable", &proof, &history));
+        crate::older_releases::convert_proof(&mut old, &history);
+        assert_eq!(old.verdict, check.verdict);
     }
 }
 

@@ -68,7 +68,7 @@ mod tests {
 
     fn shown(lines: &[&str], crash_message: Option<&str>) -> Vec<String> {
         of_exit(&ExitRecord {
-            is_by_signal: None,
+            is_by_signal: false,
             node: "n1".to_owned(),
             at: 0,
             status: String::new(),

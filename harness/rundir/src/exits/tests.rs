@@ -29,7 +29,7 @@ fn exit(facts: ExitFacts, is_failed_start: bool) -> NodeExit {
         node: "n1".to_owned(),
         at: 0,
         status: String::new(),
-        is_by_signal: Some(facts.signal.is_some()),
+        is_by_signal: facts.signal.is_some(),
         last: String::new(),
         words: None,
         is_failed_start,

@@ -1,23 +1,31 @@
-//! Reads facts from the sentences in the files of older releases, which had no fields for them. `record` converts their `run.json`.
+//! Converts the files of run directories that older releases wrote. Only `layout`, their reader, calls this.
 //!
-//! Invariant: no other code takes one of raftcheck's sentences apart. The phrases here are those that the older releases wrote, so
-//! they never follow a change of wording. A caller comes here only if the field for the fact is absent.
+//! Invariant: the phrases here are those that the older releases wrote, so they never follow a change of wording. A conversion fills
+//! only what its file lacks.
 
 pub mod phrases;
 pub(crate) mod record;
-pub mod verdicts;
 
-use stores::system::NodeId;
+use crate::FaultLine;
+use crate::plan::Plan;
 
-use crate::NewMemberExits;
-
-/// Whether the `status` of an exit is an exit code, and not a signal.
-pub(crate) fn is_exit_code(status: &str) -> bool {
-    status.starts_with("exit status")
+/// Plans of 0.1.0 name their suite file only in their command. `release` gives the release that has recorded the run.
+pub(crate) fn convert_plan(mut plan: Plan, release: impl FnOnce() -> Option<String>) -> Plan {
+    if plan.file.is_none() && release().is_some_and(|release| release == "raftcheck 0.1.0") {
+        let is_suite = |word: &&str| word.ends_with(".yaml") || word.ends_with(".yml");
+        plan.file = plan.command.split_whitespace().find(is_suite).map(str::to_owned);
+    }
+    plan
 }
 
-/// The target of a fault without the words that only repeat its kind: the target "n2 paused" of a `pause` is "n2".
-pub(crate) fn bare_target(kind: &str, target: &str) -> String {
+/// Lines up to 0.4.0 have their target only together with words that repeat the kind of the fault.
+pub(crate) fn convert_fault(mut line: FaultLine) -> FaultLine {
+    line.target.get_or_insert_with(|| bare_target(&line.fault, &line.what));
+    line
+}
+
+/// The target "n2 paused" of a `pause` is "n2".
+fn bare_target(kind: &str, target: &str) -> String {
     let repeated_kind = format!(": {}", kind.replace('-', " "));
     match (kind, target.split_once(&repeated_kind)) {
         (_, Some((nodes, rest))) if rest.is_empty() || rest.starts_with(',') => format!("{nodes}{rest}"),
@@ -27,55 +35,9 @@ pub(crate) fn bare_target(kind: &str, target: &str) -> String {
     }
 }
 
-/// The exits of a new member, which ended the report of the fault that had added it.
-pub fn exits_of_new_member(report: &str) -> Option<NewMemberExits> {
-    let (_, sentence) = report.rsplit_once("After it had been added as a member, n")?;
-    let (node, count) = sentence.split_once(" exited ")?;
-    let count = if count == "once" { 1 } else { count.strip_suffix(" times")?.parse().ok()? };
-    Some(NewMemberExits { node: NodeId(node.parse().ok()?), count })
-}
-
-/// What a hunt says about data that its disk faults did not reach, if that is the reason why one of its episodes was vacuous.
-pub fn unreached_data(reason: &str) -> Option<&str> {
-    let is_about_data =
-        reason.contains("keeps data outside `{data}`") || reason.contains("but changed no data in `{data}`");
-    is_about_data.then(|| reason.split_once(": ").map_or(reason, |(_, data)| data))
-}
-
-/// The suite file in the command of a plan. Plans of 0.1.0 name it nowhere else.
-pub fn suite_file(command: &str) -> Option<&str> {
-    command.split_whitespace().find(|word| word.ends_with(".yaml") || word.ends_with(".yml"))
-}
-
-/// Whether the command that reproduces an episode names the suite file of the run directory without its folder.
-pub fn lacks_folder(reproduce: &str) -> bool {
-    reproduce.contains("raftcheck run suite.yaml --seed")
-}
-
-/// The check in the note of an answer whose store had reported an error itself.
-pub fn complaint(note: &str) -> Option<&str> {
-    note.strip_prefix("The store itself reported an error (`")?.split('`').next()
-}
-
-/// The name before the sentence of a violation in the header of a kept suite. Other lines of a header have that form too.
-pub fn violated_check(header_line: &str) -> Option<&str> {
-    header_line.split_once(": ").map(|(name, _)| name)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn the_exits_of_a_new_member_are_read_from_the_end_of_a_report() {
-        let exits = |end: &str| {
-            exits_of_new_member(&format!("n2 is a voter, says n1{end}"))
-                .map(|exits| (exits.node.0, exits.count))
-        };
-        assert_eq!(exits(""), None);
-        assert_eq!(exits(". After it had been added as a member, n2 exited once"), Some((2, 1)));
-        assert_eq!(exits(". After it had been added as a member, n12 exited 3 times"), Some((12, 3)));
-    }
 
     #[test]
     fn a_target_loses_only_the_words_that_repeat_its_kind() {
@@ -85,9 +47,14 @@ mod tests {
     }
 
     #[test]
-    fn only_a_reason_about_data_is_taken_for_unreached_data() {
-        let data = "n1 keeps data outside `{data}`, in /var/kv. Move it";
-        assert_eq!(unreached_data(&format!("too little happened: {data}")), Some(data));
-        assert_eq!(unreached_data("too little happened: no node ever said that it leads"), None);
+    fn only_the_first_release_has_its_suite_file_in_the_command() {
+        let text = "version: 1\nname: s\nsystem: { use: raftkv, nodes: 3 }\nsteps: [kill: n1]\n";
+        let suite = suite::read("s.yaml", text.as_bytes(), &[], &suite::registry()).unwrap();
+        let file = |command, release: &str| {
+            let plan = Plan::draw(suite.clone(), command, &[], 1).unwrap();
+            convert_plan(plan, || Some(format!("raftcheck {release}"))).file
+        };
+        assert_eq!(file("raftcheck run s.yaml", "0.1.0").unwrap(), "s.yaml");
+        assert_eq!(file("raftcheck ask --store kv.yaml leader-crash", "0.5.0"), None);
     }
 }

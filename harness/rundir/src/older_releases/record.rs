@@ -1,9 +1,13 @@
 //! Converts a `run.json` of format 1, which had a list of exits for each excuse, and a field for each kind of limitation.
 
 use serde::Deserialize;
+use stores::system::NodeId;
 
 use crate::exits::{ExitBasis, ExitExcuse, NodeExit};
-use crate::{ExitRecord, FilledDisk, InterruptibleNode, Limitation, RunRecord, UnreachedData, layout};
+use crate::{
+    ExitRecord, FaultEvent, FaultLine, FilledDisk, InterruptibleNode, Limitation, NewMemberExits, RunRecord,
+    UnreachedData, layout,
+};
 
 /// The fields that only format 1 has.
 #[derive(Deserialize)]
@@ -40,7 +44,7 @@ pub(crate) struct Format1 {
 
 impl Format1 {
     /// Completes the record that was read from the same file. Each exit keeps the conclusion of its recording.
-    pub(crate) fn convert(self, record: RunRecord) -> RunRecord {
+    pub(crate) fn convert(self, record: RunRecord, faults: &[FaultLine]) -> RunRecord {
         let lists = [
             (self.unexpected_exits, None),
             (self.excused_exits, Some(ExitExcuse::Fault)),
@@ -50,7 +54,10 @@ impl Format1 {
             (self.refused_starts, Some(ExitExcuse::RefusedStart)),
         ];
         let mut exits = Vec::from_iter(lists.into_iter().flat_map(|(list, excuse)| {
-            list.into_iter().map(move |record| NodeExit { record, basis: ExitBasis::Conclusion(excuse) })
+            list.into_iter().map(move |record| NodeExit {
+                record: ExitRecord { is_by_signal: !record.status.starts_with("exit status"), ..record },
+                basis: ExitBasis::Conclusion(excuse),
+            })
         }));
         exits.sort_by_key(|exit| exit.record.at);
         let others = [
@@ -68,8 +75,22 @@ impl Format1 {
         ];
         let unreached = self.unreached_data.into_iter().map(Limitation::UnreachedData);
         let limitations = unreached.chain(others.into_iter().flatten()).collect();
-        RunRecord { format: layout::RECORD_FORMAT, exits, limitations, ..record }
+        let exits_of_new_members = faults.iter().filter_map(exits_of_new_member).collect();
+        RunRecord { format: layout::RECORD_FORMAT, exits, exits_of_new_members, limitations, ..record }
     }
+}
+
+/// The exits of a new member, which ended the report of the fault that had added it.
+fn exits_of_new_member(line: &FaultLine) -> Option<NewMemberExits> {
+    let (FaultEvent::Installed { proof: report, .. }
+    | FaultEvent::Skipped { why: report }
+    | FaultEvent::Indeterminate { why: report }
+    | FaultEvent::Undone { how: report, .. }
+    | FaultEvent::Stuck { why: report }) = &line.event;
+    let (_, sentence) = report.rsplit_once("After it had been added as a member, n")?;
+    let (node, count) = sentence.split_once(" exited ")?;
+    let count = if count == "once" { 1 } else { count.strip_suffix(" times")?.parse().ok()? };
+    Some(NewMemberExits { node: NodeId(node.parse().ok()?), count })
 }
 
 #[cfg(test)]
@@ -79,7 +100,7 @@ mod tests {
     use super::*;
     use crate::layout::RunDir;
 
-    /// Reads a `run.json` of format 1 with this field.
+    /// Reads a `run.json` of format 1 with this field. Three faults of its run have added a member.
     fn read(field: &str, value: Value) -> RunRecord {
         let mut file = json!({
             "format": 1, "end": "complete", "calls": { "ok": 0, "failed": 0, "unknown": 0 }, "phases": [],
@@ -89,7 +110,23 @@ mod tests {
         let out = tempfile::tempdir().unwrap();
         let dir = RunDir::create(out.path(), "s", 1).unwrap();
         dir.write_json("run.json", &file).unwrap();
+        let added = ". After it had been added as a member,";
+        let faults =
+            [String::new(), format!("{added} n2 exited once"), format!("{added} n12 exited 3 times")].map(
+                |end| {
+                    let why = format!("n2 is no voter, says n1{end}");
+                    json!({ "t": 1, "id": 1, "fault": "rejoin", "what": "n2", "event": "stuck", "why": why })
+                        .to_string()
+                },
+            );
+        std::fs::write(dir.file("faults.jsonl"), faults.join("\n")).unwrap();
         dir.record().unwrap()
+    }
+
+    #[test]
+    fn the_exits_of_new_members_are_read_from_the_reports_of_the_faults() {
+        let exits = read("unexpected_exits", json!([])).exits_of_new_members;
+        assert_eq!(Vec::from_iter(exits.iter().map(|exits| (exits.node.0, exits.count))), [(2, 1), (12, 3)]);
     }
 
     #[test]
@@ -102,9 +139,10 @@ mod tests {
             ("exits_before_repair", Some(ExitExcuse::Repair)),
             ("refused_starts", Some(ExitExcuse::RefusedStart)),
         ] {
-            let exit =
-                json!({ "node": "n2", "at": 7, "status": "exit status: 1", "last": "x", "words": "y" });
+            let mut exit =
+                json!({ "node": "n2", "at": 7, "status": "signal: 6 (SIGABRT)", "last": "x", "words": "y" });
             let [converted] = &read(list, json!([exit])).exits[..] else { panic!("{list}") };
+            exit["is_by_signal"] = true.into();
             assert_eq!((converted.excuse(), json!(converted.record)), (excuse, exit), "{list}");
         }
     }

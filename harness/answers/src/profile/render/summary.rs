@@ -301,7 +301,7 @@ fn outage_of_writes(answer: &Answer) -> Option<Outage> {
     if let Some(service) = answer.service {
         return service.writes;
     }
-    // An older release saved only the length of the outage, and that of the fault.
+    // Only the length of the outage is known, and that of the fault.
     let numbers = answer.numbers.as_ref()?;
     let ms = numbers.writes_unavailable_ms?;
     Some(Outage { ms, lasted_until_healing: ms >= numbers.fault_ms, after_healing_ms: None, has_ended: true })

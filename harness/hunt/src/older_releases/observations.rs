@@ -5,9 +5,10 @@
 
 use std::path::Path;
 
-use super::observation::{FindingRef, Observation, Observed, run_name};
-use super::review::Outcome;
-use super::{FindingState, Review, Timestamp, run_time};
+use crate::lifecycle::review::Outcome;
+use crate::lifecycle::{
+    FindingRef, FindingState, Observation, Observed, Review, Timestamp, run_name, run_time,
+};
 use crate::results::StoredResult;
 
 fn observation(review: &Review, subject: &str, store: Option<String>, time: Timestamp) -> Observation {
@@ -20,7 +21,7 @@ fn observation(review: &Review, subject: &str, store: Option<String>, time: Time
 }
 
 /// The conclusion of a gate in the directory of one of its runs.
-pub(super) fn of_gate(review: &Review, store: &str, run: &Path) -> Observation {
+pub(crate) fn of_gate(review: &Review, store: &str, run: &Path) -> Observation {
     let folder = review.suite.as_ref().and_then(|suite| Path::new(suite).parent()?.file_name()?.to_str());
     let time = run_time(run).unwrap_or_default();
     Observation {
@@ -30,7 +31,7 @@ pub(super) fn of_gate(review: &Review, store: &str, run: &Path) -> Observation {
 }
 
 /// The conclusions of hunts. A hunt that passed names no run, so its time may be far too early. `gates` can correct that.
-pub(super) fn of_results(results: &[StoredResult], gates: &[Observation]) -> Vec<Observation> {
+pub(crate) fn of_results(results: &[StoredResult], gates: &[Observation]) -> Vec<Observation> {
     let mut all: Vec<Observation> = Vec::new();
     for StoredResult { summary, time, .. } in results.iter().filter(|result| result.summary.started.is_none())
     {
