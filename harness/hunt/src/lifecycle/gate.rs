@@ -21,12 +21,11 @@ use util::exit::{Exit, Failure};
 use super::retest::Aim;
 use super::retest::Retests;
 use super::review::StoreChange;
-use super::{FindingState, Observation, Review};
+use super::{Observation, Review};
 use crate::cause::FailedRun;
 use crate::finding::Finding;
 use crate::found::KeptSuite;
 use crate::older_releases::observations;
-use crate::results;
 
 /// The file in a run directory, and its version.
 const FILE: &str = "finding.json";
@@ -41,9 +40,8 @@ pub(super) struct GateFile {
     format: u32,
     /// The fingerprint of the store that it ran on.
     fingerprint: String,
-    /// The states at that time, and the run directories of the findings of hunts that were fixed. Both are for readers of the JSON.
+    /// The states at that time, for readers of the JSON.
     findings: Vec<Review>,
-    fixed_runs: Vec<String>,
     /// The files of older releases have none.
     #[serde(default)]
     observations: Vec<Observation>,
@@ -107,13 +105,7 @@ pub fn retest(
     let runs = || done.iter().copied().chain(&failure);
     let occurrences: Vec<Finding> = runs().flat_map(|judged| occurrences_in(judged, kept)).collect();
     let (findings, observations) = retests.conclude(&occurrences, None);
-    let file = GateFile {
-        format: FORMAT,
-        fingerprint,
-        fixed_runs: fixed_runs(&findings, &pool.out),
-        findings,
-        observations,
-    };
+    let file = GateFile { format: FORMAT, fingerprint, findings, observations };
     for dir in runs().filter_map(|judged| RunDir::open(&judged.directory).ok()) {
         // The verdict stands without the review.
         let _ = dir.write_json(FILE, &file);
@@ -155,13 +147,4 @@ fn occurrences_in(judged: &Judged, kept: &KeptSuite) -> Vec<Finding> {
         .into_iter()
         .map(|occurrence| Finding { file: Some(kept.file.clone()), ..occurrence })
         .collect()
-}
-
-fn fixed_runs(reviews: &[Review], out: &Path) -> Vec<String> {
-    let results = results::read_all(results::in_folder(out));
-    let findings = results.iter().flat_map(|result| &result.summary.findings).flat_map(Finding::members);
-    let is_fixed = |finding: &&Finding| {
-        reviews.iter().any(|review| review.state() == FindingState::Fixed && review.id == finding.id())
-    };
-    findings.filter(is_fixed).map(|finding| finding.directory.clone()).collect()
 }
