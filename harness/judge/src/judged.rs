@@ -1,22 +1,18 @@
 //! The result of one run: what `verdict.json` holds and every reporter shows.
 
-use std::path::{Path, PathBuf};
-use std::{fs, io};
+use std::path::PathBuf;
 
-use checker::history::Recording;
 use checker::properties::Harm;
 use checker::verdict::Actor;
 use checker::verdict::{Coverage, Verdict};
-use rundir::layout::RunDir;
 use rundir::{CallCounts, StepRecord};
 use serde::{Deserialize, Serialize};
 use util::exit::{Exit, Failure};
 
 use super::exercised::Exercised;
+use super::harm;
+use super::older_releases::verdict;
 use super::rule::RuleVerdict;
-use super::{harm, older_releases};
-
-const FILE: &str = "verdict.json";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Judged {
@@ -79,23 +75,6 @@ pub struct Judged {
 }
 
 impl Judged {
-    /// Reads `verdict.json`. The error names the file.
-    pub fn read(dir: &RunDir) -> io::Result<Self> {
-        Ok(older_releases::convert(dir.read_json(FILE)?, dir.path()))
-    }
-
-    /// Reads the `verdict.json` in a folder, even if this release cannot open the rest of its run.
-    pub fn read_in(folder: &Path) -> io::Result<Self> {
-        Ok(older_releases::convert(serde_json::from_slice(&fs::read(folder.join(FILE))?)?, folder))
-    }
-
-    /// Like [`Self::read`], for a caller that follows the proofs to their calls in the history of the run.
-    pub fn read_with_calls(dir: &RunDir, history: &Recording) -> io::Result<Self> {
-        let mut judged = Self::read(dir)?;
-        judged.checks.iter_mut().for_each(|check| older_releases::convert_proof(check, history));
-        Ok(judged)
-    }
-
     /// The bare command of [`Self::reproduce`].
     pub fn command(&self) -> &str {
         self.reproduce.strip_prefix(rundir::layout::REPRODUCE_WITH).unwrap_or(&self.reproduce)
@@ -110,10 +89,6 @@ impl Judged {
     /// Whether all checks were dropped, because raftcheck or the host may have made a node fail.
     pub fn is_void(&self) -> bool {
         self.exit == Exit::Inconclusive && self.checks.is_empty()
-    }
-
-    pub(crate) fn write(&self, dir: &RunDir) -> io::Result<()> {
-        dir.write_json(FILE, self)
     }
 }
 
@@ -138,7 +113,7 @@ pub struct Check {
     pub expected: Expected,
     /// Milliseconds that the judgement took.
     pub took_ms: u64,
-    #[serde(deserialize_with = "older_releases::verdict")]
+    #[serde(deserialize_with = "verdict::read")]
     pub verdict: Verdict,
     /// What its violation shows in this run.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -63,6 +63,7 @@ mod restores;
 mod rule;
 mod stated;
 pub mod store_message;
+mod verdict_file;
 mod versions;
 
 use std::collections::BTreeSet;

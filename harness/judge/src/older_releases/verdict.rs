@@ -1,33 +1,13 @@
-//! Converts the verdicts that releases up to 0.4.0 stored, with texts in place of typed fields. Only `judged`, their reader, calls this.
+//! The typed parts of a verdict, from the texts in their place.
 
-use std::path::Path;
-
-use checker::history::{Operation, ProcessId, Recording};
-use checker::verdict::{Actor, Caller, Evidence, Verdict, ViolationKind};
-use rundir::layout::{self, RunDir};
+use checker::history::ProcessId;
+use checker::verdict::{Actor, Caller, Verdict, ViolationKind};
 use serde::de::Error;
 use serde::{Deserialize, Deserializer};
 use serde_json::{Map, Value, json};
 
-use crate::{Check, Judged, harm, proof};
-
-/// Completes the result that was read from the folder `run`. Its violations get the harms that the other files show, if those can be read.
-pub(crate) fn convert(mut judged: Judged, run: &Path) -> Judged {
-    // The command of an episode named the suite file of the run directory without its folder.
-    if judged.suite == "hunt" && judged.reproduce.contains("raftcheck run suite.yaml --seed") {
-        judged.reproduce = layout::reproduce(&judged.directory);
-    }
-    if judged.checks.iter().any(|check| check.is_violated() && check.harm.is_none())
-        && let Ok(dir) = RunDir::open(run)
-        && let Ok(plan) = dir.plan()
-    {
-        harm::assign(&mut judged.checks, &plan.suite, dir.record().ok().as_ref());
-    }
-    judged
-}
-
 /// Reads a verdict of any release. An older one gets the kind `Other` and no positions of calls, because those need its history.
-pub(crate) fn verdict<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Verdict, D::Error> {
+pub(crate) fn read<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Verdict, D::Error> {
     let mut fields = Map::deserialize(deserializer)?;
     if let Some(unit) = text_in_place_of(&fields, "unit", "counted") {
         let mut parts = unit.split("; ");
@@ -73,26 +53,9 @@ fn caller(who: &str) -> Option<Caller> {
     Some(Caller { transaction, ..Caller::new(ProcessId(process.parse().ok()?)).via(node) })
 }
 
-/// Gives a proof the positions of its calls, and the kind and the title that follow from them.
-///
-/// A process has one call open at a time, so the process and the start identify a call of a run.
-pub(crate) fn convert_proof(check: &mut Check, history: &Recording) {
-    let Verdict::Violated(found) = &mut check.verdict else { return };
-    let lacks_call = |item: &Evidence| item.call.is_none() && item.actor.caller().is_some();
-    if !found.evidence.iter().any(lacks_call) {
-        return;
-    }
-    for item in found.evidence.iter_mut().filter(|item| lacks_call(item)) {
-        let process = item.actor.caller().map(|caller| caller.process);
-        let is_it = |call: &Operation<'_>| Some(call.process) == process && call.invoked.time == item.start;
-        item.call = history.operations().find(is_it).map(|call| call.invoked.index);
-    }
-    *found = proof::labelled(&check.name, found.clone(), history);
-}
-
 #[cfg(test)]
 mod tests {
-    use checker::verdict::{Counterexample, Coverage, LeaseViolation};
+    use checker::verdict::{Counterexample, Coverage, Evidence, LeaseViolation};
 
     use super::*;
 
@@ -101,7 +64,7 @@ mod tests {
         let names = ["process 12 via n3", "T2 process 4", "n2", "n2 on n4", "n1 n2", "all clients"];
         let evidence = names.map(|who| json!({ "start": 1, "end": null, "who": who, "what": "x" }));
         let stored = json!({ "verdict": "violated", "summary": "it is old. Look", "evidence": evidence });
-        let Ok(Verdict::Violated(found)) = verdict(stored) else { panic!() };
+        let Ok(Verdict::Violated(found)) = read(stored) else { panic!() };
         assert_eq!((&*found.title, &*found.summary), ("it is old", "it is old. Look"));
         let actors = Vec::from_iter(found.evidence.into_iter().map(|item| item.actor));
         assert_eq!(Vec::from_iter(actors.iter().map(Actor::to_string)), names);
@@ -122,20 +85,20 @@ mod tests {
     fn an_old_unit_loses_its_remarks() {
         let stored = json!({ "verdict": "holds", "examined": 9, "unit": "leases; 2 renewed; 1 gone" });
         let remarks = vec!["2 renewed".to_owned(), "1 gone".to_owned()];
-        let read = verdict(&stored).unwrap();
-        assert_eq!(read, Verdict::Holds(Coverage { remarks, ..Coverage::new(9, "leases") }));
-        assert_eq!(json!(read)["unit"], stored["unit"]);
+        let verdict = read(&stored).unwrap();
+        assert_eq!(verdict, Verdict::Holds(Coverage { remarks, ..Coverage::new(9, "leases") }));
+        assert_eq!(json!(verdict)["unit"], stored["unit"]);
     }
 
     #[test]
     fn the_texts_of_a_typed_verdict_are_not_taken_apart() {
         let event = Evidence::event(1, Actor::other("process 1"), String::new());
         let kind = ViolationKind::Lease { violation: LeaseViolation::CameBack };
-        for typed in [
+        for verdict in [
             Verdict::Holds(Coverage::new(2, "reads; writes")),
             Verdict::Violated(Counterexample::new("a. b is back", vec![event]).of_kind(kind)),
         ] {
-            assert_eq!(verdict(json!(typed)).unwrap(), typed);
+            assert_eq!(read(json!(verdict)).unwrap(), verdict);
         }
     }
 }
