@@ -29,7 +29,7 @@ pub struct Overrides {
     /// The id of its class, if the settings decide that.
     pub class_id: Option<fn(&Params) -> String>,
     /// What a finding calls it, if the phrase of its class is too vague.
-    pub phrase: Option<fn(&Params) -> String>,
+    pub phrase: Option<fn(&Params) -> Phrase>,
     /// Whether it stops its nodes with SIGTERM, although its class is that of a kill.
     pub is_graceful: Option<fn(&Params) -> bool>,
     /// A simpler fault that `shrink` tries in its place.
@@ -57,6 +57,19 @@ impl Overrides {
     };
 }
 
+/// What a sentence calls a fault, in English and in Chinese.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Phrase {
+    pub en: String,
+    pub zh: String,
+}
+
+impl Phrase {
+    pub fn new(en: impl Into<String>, zh: impl Into<String>) -> Self {
+        Self { en: en.into(), zh: zh.into() }
+    }
+}
+
 /// A real event that several faults stand for. Findings that needed faults of the same class are counted as one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FaultClass {
@@ -64,23 +77,28 @@ pub struct FaultClass {
     pub id: &'static str,
     /// The name of the class as used in a sentence, such as "a power failure".
     pub phrase: &'static str,
+    pub phrase_zh: &'static str,
 }
 
 impl FaultClass {
-    pub const KILL: Self = Self { id: "kill", phrase: "a kill" };
-    pub const POWER_FAILURE: Self = Self { id: "power-failure", phrase: "a power failure" };
-    pub const DISK_ERROR: Self = Self { id: "disk-error", phrase: "a failing disk" };
-    pub const SLOW_DISK: Self = Self { id: "slow-disk", phrase: "a slow disk" };
-    pub const PAUSE: Self = Self { id: "pause", phrase: "a pause" };
-    pub const STALL: Self = Self { id: "stall-thread", phrase: "a stalled thread" };
-    pub const NETWORK: Self = Self { id: "network", phrase: "a bad network" };
-    pub const CLOCK: Self = Self { id: "clock", phrase: "a wrong clock" };
-    pub const MEMBERS: Self = Self { id: "members", phrase: "a change of members" };
-    pub const RESTORE: Self = Self { id: "restore", phrase: "the restore of a backup" };
-    pub const UPGRADE: Self = Self { id: "upgrade", phrase: "an upgrade" };
+    pub const KILL: Self = Self::new("kill", "a kill", "进程被杀");
+    pub const POWER_FAILURE: Self = Self::new("power-failure", "a power failure", "断电");
+    pub const DISK_ERROR: Self = Self::new("disk-error", "a failing disk", "磁盘出错");
+    pub const SLOW_DISK: Self = Self::new("slow-disk", "a slow disk", "磁盘变慢");
+    pub const PAUSE: Self = Self::new("pause", "a pause", "进程暂停");
+    pub const STALL: Self = Self::new("stall-thread", "a stalled thread", "线程停顿");
+    pub const NETWORK: Self = Self::new("network", "a bad network", "网络异常");
+    pub const CLOCK: Self = Self::new("clock", "a wrong clock", "时钟偏差");
+    pub const MEMBERS: Self = Self::new("members", "a change of members", "成员变更");
+    pub const RESTORE: Self = Self::new("restore", "the restore of a backup", "恢复备份");
+    pub const UPGRADE: Self = Self::new("upgrade", "an upgrade", "升级");
 
     /// The classes that are rare in production, the rarest first.
     pub const RARE: [Self; 2] = [Self::DISK_ERROR, Self::POWER_FAILURE];
+
+    const fn new(id: &'static str, phrase: &'static str, phrase_zh: &'static str) -> Self {
+        Self { id, phrase, phrase_zh }
+    }
 }
 
 /// How a node falls silent. The order is that of the time until its peers notice, the longest first.

@@ -5,7 +5,7 @@
 use cluster::points::CrashEffect;
 use vocabulary::params::Params;
 
-pub use crate::description::{FaultClass, FaultTraits, Overrides, Silence, StoreCheck};
+pub use crate::description::{FaultClass, FaultTraits, Overrides, Phrase, Silence, StoreCheck};
 use crate::faults;
 pub use crate::faults::action::NAME as ACTION;
 pub use crate::faults::crash_at::NAME as CRASH_AT;
@@ -43,15 +43,20 @@ pub fn faults_in_class(id: &str) -> Vec<&str> {
 }
 
 /// What a finding calls a fault with these settings: "a power failure".
-pub fn phrase(fault: &str, settings: &Params) -> String {
+pub fn phrase(fault: &str, settings: &Params) -> Phrase {
     if let Some(own_phrase) = of(fault).and_then(|traits| traits.overrides.phrase) {
         return own_phrase(settings);
     }
     let id = class_id(fault, settings);
-    match all().filter_map(|(_, traits)| traits.class).find(|class| class.id == id) {
-        Some(class) => class.phrase.to_owned(),
-        None => format!("`{id}`"),
+    match class(&id) {
+        Some(class) => Phrase::new(class.phrase, class.phrase_zh),
+        None => Phrase::new(format!("`{id}`"), format!("`{id}`")),
     }
+}
+
+/// The class with this id, unless the id is that of a fault or an action that is a class of its own.
+pub fn class(id: &str) -> Option<FaultClass> {
+    all().filter_map(|(_, traits)| traits.class).find(|class| class.id == id)
 }
 
 /// Whether a fault with these settings stops its nodes with SIGTERM.

@@ -57,7 +57,8 @@ class Tally:
 
 def of_hunt(result: Json, code: int, bug_of: Tracer) -> Tally:
     """Each symptom of a finding needs its own match, because the merging of findings is a heuristic."""
-    tally = Tally(result["episodes"], sum(result["faults"].values()), undecided=sum(result["undecided"].values()))
+    undecided = sum(reason["count"] for reason in result["undecided"])
+    tally = Tally(result["episodes"], sum(result["faults"].values()), undecided=undecided)
     for merged in result["findings"]:
         for finding in [merged, *merged.get("also", [])]:
             group = Group.of(finding, merged)

@@ -43,7 +43,7 @@ def finding(symptom: str, *needs: str, **more: object) -> Json:
 
 
 def hunt(**changes: object) -> Json:
-    counts = {"episodes": 8, "faults": {"kill": 3, "pause": 4}, "undecided": {}, "calls": 90}
+    counts = {"episodes": 8, "faults": {"kill": 3, "pause": 4}, "undecided": [], "calls": 90}
     return {**counts, "findings": [], "interrupted": False, **changes}
 
 
@@ -64,7 +64,7 @@ def suites(*runs: Json) -> Tally:
 
 class Hunts(unittest.TestCase):
     def test_a_clean_hunt_passes(self) -> None:
-        counts = tally.of_hunt(hunt(undecided={"a step was missed": 2}), 0, bug_of)
+        counts = tally.of_hunt(hunt(undecided=[{"why": "a step was missed", "count": 2}]), 0, bug_of)
         self.assertEqual(counts, Tally(episodes=8, faults=7, undecided=2))
         self.assertEqual(counts.exit_code(), 0)
 
@@ -81,7 +81,7 @@ class Hunts(unittest.TestCase):
         self.assertEqual([alarm.id for alarm in counts.alarms], ["node-stays-down+kill"])
 
     def test_a_traced_bug_does_not_make_an_incomplete_hunt_pass(self) -> None:
-        lacks: list[Json] = [{"episodes": 4}, {"faults": {}}, {"calls": 0}, {"undecided": {"frozen": 3}}]
+        lacks: list[Json] = [{"episodes": 4}, {"faults": {}}, {"calls": 0}, {"undecided": [{"why": "frozen", "count": 3}]}]
         for lack in [*lacks, {"interrupted": True}, {"error": "no sandbox"}, {"has_unconfirmed_outage": True}]:
             result = hunt(findings=[finding("wrong-value", "kill")], **lack)
             self.assertEqual(tally.of_hunt(result, 1, bug_of).exit_code(), 2, lack)

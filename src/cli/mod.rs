@@ -342,12 +342,7 @@ impl Output {
     }
 
     /// Writes the JUnit report, if one was asked for.
-    fn write_junit(
-        &self,
-        all: &[Judged],
-        not_run: &[Omission],
-        gaps: &[report::gate::Gap],
-    ) -> Result<(), Failure> {
+    fn write_junit(&self, all: &[Judged], not_run: &[Omission], gaps: &[Omission]) -> Result<(), Failure> {
         let Some(path) = &self.junit else { return Ok(()) };
         report::write_junit(path, all, not_run, gaps)
             .map_err(|error| Failure::harness(format!("the JUnit report could not be written: {error}")))

@@ -10,12 +10,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::printed::Printed;
 
-/// The parts of an application, as the lists of what was not tested name them.
-pub const OWN_LOAD: &str = "your own load";
-pub const OWN_INVARIANTS: &str = "your own invariants";
-pub const RETRIES: &str = "clients that retry";
-pub const BACKUPS: &str = "backups";
-
 /// How the names of [`LoadSetting::folder`] and [`LoadSetting::link`] begin.
 pub const LOAD_FOLDER_PREFIX: &str = ".raftcheck-load-";
 /// How long the output of a program that has ended may take to arrive.

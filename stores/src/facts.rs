@@ -11,7 +11,7 @@ use vocabulary::event::{EventKind, EventKinds};
 use vocabulary::lease;
 
 use crate::action::RestoreFacts;
-use crate::application::{BACKUPS, Holds, InvariantFacts, LoadFacts, OWN_INVARIANTS, OWN_LOAD, RETRIES};
+use crate::application::{Holds, InvariantFacts, LoadFacts};
 use crate::ids::NodeId;
 use crate::isolation::SqlFacts;
 use crate::obstacle::{self, Outlook};
@@ -191,20 +191,6 @@ pub enum Addressing {
 impl StoreFacts {
     pub fn invariants(&self) -> impl Iterator<Item = &InvariantFacts> {
         self.conditions.iter().filter(|condition| condition.holds != Holds::Sometimes)
-    }
-
-    /// The parts of an application, each with the keys that the store file lacks for it.
-    pub fn application_parts(&self) -> impl Iterator<Item = (&'static str, &'static [&'static str])> {
-        let ids: &[&str] =
-            if self.speaker == Speaker::Program { &["client.request-ids"] } else { &["{request-id}"] };
-        let all: [(&str, bool, &[&str]); 4] = [
-            (OWN_LOAD, self.load.is_none(), &["load"]),
-            (OWN_INVARIANTS, self.invariants().next().is_none(), &["invariants"]),
-            (RETRIES, self.request_ids.is_empty(), ids),
-            (BACKUPS, self.restore.is_none(), &["actions.backup", "actions.restore"]),
-        ];
-        let all = all.into_iter().filter(|_| self.has_store_file && self.exercise.is_none());
-        all.map(|(part, lacks, keys)| (part, if lacks { keys } else { &[] }))
     }
 
     pub fn storage_of(&self, node: NodeId) -> &Storage {

@@ -239,8 +239,6 @@ fn only_the_reader_of_a_format_calls_its_conversion() {
         "harness/hunt/src/lifecycle/gate.rs",
         "harness/hunt/src/lifecycle/record.rs",
         "harness/answers/src/profile/file.rs",
-        // It translates the phrases that the results of hunts store in English.
-        "harness/episodes/src/stored_phrases.rs",
     ];
     let mut files = Vec::new();
     ["src", "harness", "xtask"].iter().for_each(|folder| sources(&root().join(folder), &mut files));

@@ -189,7 +189,11 @@ fn a_green_gate_lists_its_gaps_in_every_format() {
     assert_eq!(json(&place.out().join("gate.json"))["not_tested"], document["gate"]["not_tested"]);
 
     let gaps = names(&document["gate"]["not_tested"], "what");
-    assert!(["rule vote", "suite partition"].iter().all(|gap| gaps.contains(&gap.to_string())), "{gaps:?}");
+    assert!(
+        ["rule vote", "suite partition", "a wrong clock"].iter().all(|gap| gaps.contains(&gap.to_string())),
+        "{gaps:?}"
+    );
+    assert!(!gaps.contains(&"a kill".to_owned()), "{gaps:?}");
     let reasons = names(&document["gate"]["not_tested"], "why");
     let unmatched = Vec::from_iter(reasons.iter().filter(|why| why.contains("no line of the logs matched")));
     assert!(matches!(unmatched[..], [why] if why.contains("`transfer`")), "{reasons:?}");
@@ -199,7 +203,11 @@ fn a_green_gate_lists_its_gaps_in_every_format() {
         .typed("summary runs")
         .prints("raftcheck: PASS")
         .prints("all rules: the scenarios need three nodes");
-    assert!(gaps.iter().all(|gap| gap.starts_with("rule ") || summary.stdout.contains(gap)), "{summary}");
+    // The summary only counts the rules, and most single faults.
+    for gap in document["gate"]["not_tested"].as_array().unwrap() {
+        let is_counted = ["rule", "fault"].iter().any(|kind| gap["item"][kind].is_string());
+        assert!(is_counted || summary.stdout.contains(gap["what"].as_str().unwrap()), "{gap}: {summary}");
+    }
 }
 
 #[test]

@@ -25,6 +25,7 @@ pub struct ExercisedTotals {
     /// The episodes that have a verdict and have tested something.
     pub counting: u64,
     /// The episodes that have a verdict and have tested nothing, counted by reason.
+    #[serde(with = "by_reason")]
     pub vacuous: BTreeMap<String, u64>,
     /// The first of those reasons that is about data which the disk faults did not reach. Older results do not have it.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -105,6 +106,32 @@ pub fn calls_needed(rate: Option<f64>, faults_ns: u64) -> u64 {
 /// The sum of counts, which may come from a file.
 pub fn sum<'c>(counts: impl IntoIterator<Item = &'c u64>) -> u64 {
     counts.into_iter().fold(0, |sum, count| sum.saturating_add(*count))
+}
+
+/// Stores counts by reason as a list, so that no sentence is a key.
+pub mod by_reason {
+    use std::collections::BTreeMap;
+
+    use serde::{Deserialize, Deserializer, Serialize, Serializer};
+
+    #[derive(Serialize, Deserialize)]
+    struct Row<T> {
+        why: T,
+        count: u64,
+    }
+
+    pub fn serialize<S: Serializer>(
+        counts: &BTreeMap<String, u64>,
+        serializer: S,
+    ) -> Result<S::Ok, S::Error> {
+        serializer.collect_seq(counts.iter().map(|(why, &count)| Row { why, count }))
+    }
+
+    pub fn deserialize<'de, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<BTreeMap<String, u64>, D::Error> {
+        Ok(Vec::deserialize(deserializer)?.into_iter().map(|Row { why, count }| (why, count)).collect())
+    }
 }
 
 /// Adds counts to those of the same names.

@@ -169,26 +169,44 @@ impl Reuse {
 }
 
 /// Why no episode of this hunt starts from the files of an earlier one.
-pub(super) fn obstacle_to_reuse(subject: &Subject) -> Option<&'static str> {
+pub(super) fn obstacle_to_reuse(subject: &Subject) -> Option<(&'static str, &'static str)> {
     let system = &subject.suite().system;
     let facts = system.facts();
     let leaves_out = |fault: &str| subject.without.iter().any(|name| name == fault);
     if facts.events.traced != EventKinds::NONE {
-        Some("the checks of traces must see each log from its first entry")
+        Some((
+            "对 trace 的检查必须从第一条日志看起",
+            "the checks of traces must see each log from its first entry",
+        ))
     } else if facts.keeps == Keeps::Nothing {
-        Some("the store file says `keeps: nothing`")
+        Some(("存储文件写了 `keeps: nothing`", "the store file says `keeps: nothing`"))
     } else if facts.repair.has_start {
-        Some("after a stop of all nodes, this store starts only by its `repair`")
+        Some((
+            "所有节点停止后，这个存储只能通过 `repair` 启动",
+            "after a stop of all nodes, this store starts only by its `repair`",
+        ))
     } else if facts.exercise.is_some() {
-        Some("the keys of a Maelstrom program are numbered anew in each run")
+        Some((
+            "Maelstrom 程序的键在每次运行中重新编号",
+            "the keys of a Maelstrom program are numbered anew in each run",
+        ))
     } else if !subject.varied.is_empty() || subject.upgrades() {
-        Some("with --vary or --upgrade-from, the files of one episode may not fit the next")
+        Some((
+            "使用 --vary 或 --upgrade-from 时，一轮的文件可能不适用于下一轮",
+            "with --vary or --upgrade-from, the files of one episode may not fit the next",
+        ))
     } else if leaves_out("kill") || leaves_out("stop") {
-        Some("that would stop all nodes, which --without leaves out")
+        Some((
+            "这需要停止所有节点，而 --without 排除了这种故障",
+            "that would stop all nodes, which --without leaves out",
+        ))
     } else if system.speed > 1
         && fault_patterns::faults_needing(suite::Lack::Clocks).into_iter().any(leaves_out)
     {
-        Some("after faster time the clocks would go back, which --without leaves out. Add --speed 1x")
+        Some((
+            "时间加速之后时钟会回拨，而 --without 排除了这种故障。请加上 --speed 1x",
+            "after faster time the clocks would go back, which --without leaves out. Add --speed 1x",
+        ))
     } else {
         None
     }

@@ -25,7 +25,6 @@ pub mod profile;
 pub mod scope;
 pub mod situations;
 pub mod store;
-pub mod stored_phrases;
 pub mod strategy;
 pub mod subject;
 #[cfg(test)]

@@ -12,7 +12,7 @@ use stores::system::{NodeId, StoreFacts};
 use crate::{EventKind, EventKinds};
 
 macro_rules! moments {
-    ($($variant:ident $name:literal [$($kind:ident)*] $about:literal $never:literal,)*) => {
+    ($($variant:ident $name:literal [$($kind:ident)*] $about:literal $never:literal $never_zh:literal,)*) => {
         /// An event at one node. That node is the *actor*.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Moment {
@@ -27,30 +27,30 @@ macro_rules! moments {
             /// Their names in suite files, in the same order.
             pub const NAMES: &[&str] = &[$($name),*];
             const NEEDS: &[EventKinds] = &[$(EventKinds::of(&[$(EventKind::$kind),*])),*];
-            const ABSENCES: &[&str] = &[$($never),*];
+            const ABSENCES: &[(&str, &str)] = &[$(($never_zh, $never)),*];
         }
     };
 }
 
 moments! {
-    Leader "leader" [Role] "A node is known to lead. This may be so at once." "no node was known to lead",
-    Campaign "campaign" [Vote] "A node stands for election." "no node stood for election",
-    Vote "vote" [Vote] "A node votes for another one." "no node voted for another one",
-    Elected "elected" [Role] "A node becomes the leader." "no new leader was elected",
-    Deposed "deposed" [Role] "A leader steps down." "no leader stepped down",
-    Transfer "transfer" [Transfer] "A leader tells its successor to stand for election." "no leader handed over",
-    Append "append" [Role Append] "A leader appends entries, which no follower has answered yet." "no leader appended an entry",
-    Ack "ack" [Ack] "A follower acknowledges entries." "no follower acknowledged an entry",
-    Commit "commit" [Role Commit] "A leader commits entries." "no leader committed an entry",
-    Truncate "truncate" [Truncate] "A node removes entries from the end of its log." "no log was truncated",
-    Config "config" [Role Config] "A leader appends a new configuration." "no change of the members began",
-    Rollback "rollback" [Config] "A node goes back to an earlier configuration." "no configuration was rolled back",
-    Snapshot "snapshot" [Snapshot] "A node has taken a snapshot." "no snapshot was taken",
-    Install "install" [Snapshot] "A node has installed the snapshot of its leader." "no snapshot was installed",
-    Restart "restart" [Boot] "A node is back after its process had exited." "no node came back from a crash",
-    Healed "healed" [] "A fault of a node has ended." "no fault ended before the final healing",
-    Held "held" [] "A call of a node is held at a crash point." "no call was held at a crash point",
-    Write "write" [] "A node acknowledges a client's write." "no write was acknowledged during the faults",
+    Leader "leader" [Role] "A node is known to lead. This may be so at once." "no node was known to lead" "始终不知道哪个节点是 leader",
+    Campaign "campaign" [Vote] "A node stands for election." "no node stood for election" "没有节点发起选举",
+    Vote "vote" [Vote] "A node votes for another one." "no node voted for another one" "没有节点给别的节点投票",
+    Elected "elected" [Role] "A node becomes the leader." "no new leader was elected" "没有选出新的 leader",
+    Deposed "deposed" [Role] "A leader steps down." "no leader stepped down" "没有 leader 下台",
+    Transfer "transfer" [Transfer] "A leader tells its successor to stand for election." "no leader handed over" "没有 leader 移交领导权",
+    Append "append" [Role Append] "A leader appends entries, which no follower has answered yet." "no leader appended an entry" "没有 leader 追加条目",
+    Ack "ack" [Ack] "A follower acknowledges entries." "no follower acknowledged an entry" "没有 follower 确认条目",
+    Commit "commit" [Role Commit] "A leader commits entries." "no leader committed an entry" "没有 leader 提交条目",
+    Truncate "truncate" [Truncate] "A node removes entries from the end of its log." "no log was truncated" "没有日志被截断",
+    Config "config" [Role Config] "A leader appends a new configuration." "no change of the members began" "没有开始过成员变更",
+    Rollback "rollback" [Config] "A node goes back to an earlier configuration." "no configuration was rolled back" "没有配置被回滚",
+    Snapshot "snapshot" [Snapshot] "A node has taken a snapshot." "no snapshot was taken" "没有生成过快照",
+    Install "install" [Snapshot] "A node has installed the snapshot of its leader." "no snapshot was installed" "没有安装过快照",
+    Restart "restart" [Boot] "A node is back after its process had exited." "no node came back from a crash" "没有节点从崩溃中恢复",
+    Healed "healed" [] "A fault of a node has ended." "no fault ended before the final healing" "在最终恢复之前没有故障结束",
+    Held "held" [] "A call of a node is held at a crash point." "no call was held at a crash point" "没有调用在崩溃点被挂起",
+    Write "write" [] "A node acknowledges a client's write." "no write was acknowledged during the faults" "故障期间没有写入得到确认",
 }
 
 impl Moment {
@@ -82,9 +82,11 @@ impl Moment {
         }
     }
 
-    /// Says that it never happened: "no snapshot was installed".
-    pub fn absence(self) -> &'static str {
-        self.position().map_or("no thread entered the function", |at| Self::ABSENCES[at])
+    /// Says in Chinese and in English that it never happened: "no snapshot was installed".
+    pub fn absence(self) -> (&'static str, &'static str) {
+        self.position().map_or(("没有线程进入该函数", "no thread entered the function"), |at| {
+            Self::ABSENCES[at]
+        })
     }
 
     /// Whether it leaves its node in another state than before. The other moments come with every write, or are those of the harness.

@@ -15,13 +15,12 @@ mod table;
 #[cfg(test)]
 mod tests;
 
-use judge::RuleVerdict;
-use suite::NotTested;
+use judge::{Omission, RuleVerdict};
 
 pub use loaded::{GatePart, LoadedSuite, Origin};
 pub use measurements::{Measurements, Ready};
 pub use setup::Setup;
-pub use table::{UPGRADE, required_suites};
+pub use table::required_suites;
 
 /// The suites of a command, and what it cannot run.
 #[derive(Default)]
@@ -32,7 +31,7 @@ pub struct Agenda {
     /// The rules whose scenarios do not run.
     pub untested: Vec<RuleVerdict>,
     /// The parts of the gate that inject no fault into this store.
-    pub left_out: Vec<(&'static str, NotTested)>,
+    pub left_out: Vec<Omission>,
     /// A sentence for each change that was made to a required part of the gate.
     pub notes: Vec<String>,
 }

@@ -3,14 +3,13 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
+use judge::{Item, Omission};
 use stores::facts::Keeps;
 use stores::system::StoreFacts;
 use suite::{FitError, NotTested, Options, Problems, Registry, Source, Target};
 
 use crate::{Agenda, GatePart, LoadedSuite, Origin};
 
-/// The portable scenario of an upgrade.
-pub const UPGRADE: &str = "rolling-upgrade";
 pub(crate) const PARTITION: Row =
     Row { nodes_min: 2, ..required("partition", include_str!("../../../suites/partition.yaml")) };
 pub(crate) const POWER_FAILURES: Row =
@@ -18,7 +17,11 @@ pub(crate) const POWER_FAILURES: Row =
 const UPGRADES: Row = Row {
     duration_ns: None,
     nodes: None,
-    ..optional(UPGRADE, include_str!("../../../suites/black-box/rolling-upgrade.yaml"), Workloads::Usual)
+    ..optional(
+        "rolling-upgrade",
+        include_str!("../../../suites/black-box/rolling-upgrade.yaml"),
+        Workloads::Usual,
+    )
 };
 
 /// The rows in the order in which they run. Those for further workloads take turns, for one workload after the other.
@@ -145,7 +148,7 @@ impl Agenda {
                     true => NotTested::not_chosen("it needs several nodes, as with `--nodes 3`"),
                     false => row.why_without_faults(subject.facts),
                 };
-                self.left_out.push((row.suite, reason));
+                self.leave_out(row, reason);
             }
             let Some(file) = file else {
                 self.notes.push(format!("`{}` does not fit this store, and is left out", row.suite));
@@ -171,8 +174,12 @@ impl Agenda {
             }
         }
         if self.suites.len() == first {
-            self.left_out.push((row.suite, reason.unwrap_or_else(|| row.why_without_faults(subject.facts))));
+            self.leave_out(row, reason.unwrap_or_else(|| row.why_without_faults(subject.facts)));
         }
+    }
+
+    fn leave_out(&mut self, row: &Row, reason: NotTested) {
+        self.left_out.push(Omission { item: Item::Suite(row.suite.to_owned()), reason });
     }
 
     /// Adds the rows for further workloads with this one, if the first of them calls a function that is not `called` yet.

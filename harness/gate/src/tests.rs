@@ -201,12 +201,15 @@ fn each_part_of_the_gate_runs_by_its_row_or_is_left_out_with_a_reason() {
             "raftcheck run restart --nodes 3 --for 15s --workload set --store kv.yaml",
         ]
     );
-    assert_eq!(agenda.left_out, [(UPGRADE, NotTested::NoOldVersion)]);
+    assert_eq!(
+        Vec::from_iter(agenda.left_out.iter().map(|part| &part.reason)),
+        [&suite::NotTested::NoOldVersion]
+    );
 
     let agenda = gate(&format!("{STORE}keeps: nothing\nnodes: 1"), Options::default());
     assert_eq!(
-        Vec::from_iter(agenda.left_out.iter().map(|(name, _)| *name)),
-        ["partition", "kill", "disk", UPGRADE]
+        Vec::from_iter(agenda.left_out.iter().filter_map(|part| part.item.suite())),
+        ["partition", "kill", "disk", "rolling-upgrade"]
     );
 }
 

@@ -181,8 +181,8 @@ pub(super) fn violated_checks(judged: &Judged) -> Vec<&Check> {
 pub(super) struct TimedFault {
     pub(super) nodes: usize,
     pub(super) class: String,
-    /// The kind of the fault in English.
-    pub(super) phrase: String,
+    /// The kind of the fault in words.
+    pub(super) phrase: traits::Phrase,
     pub(super) kind: String,
     pub(super) is_graceful: bool,
 }

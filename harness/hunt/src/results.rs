@@ -199,10 +199,11 @@ impl StoredResult {
     pub fn read(file: &Path) -> Result<Self, String> {
         let text = yaml::encoding::read_unnamed(file).map_err(|error| error.to_string())?;
         let no_result = |error| format!("this is no result of a hunt: {error}");
-        let json: serde_json::Value = serde_json::from_str(&text).map_err(no_result)?;
+        let mut json: serde_json::Value = serde_json::from_str(&text).map_err(no_result)?;
         if json["format"].as_u64().is_some_and(|format| format > FORMAT.into()) {
             return Err("a newer raftcheck wrote it; read it with that release".to_owned());
         }
+        older_releases::phrases::convert(&mut json);
         let mut summary: Summary = serde_json::from_value(json).map_err(no_result)?;
         older_releases::convert(&mut summary);
         let accepted = summary.kept_going.iter_mut().flat_map(|part| &mut part.accepted);

@@ -9,7 +9,7 @@ use episodes::scope::Scope;
 use report::kept::KeptTally;
 use rundir::functions::FunctionCoverage;
 use serde::{Deserialize, Serialize};
-use suite::Bilingual;
+use suite::{Bilingual, Language};
 use util::exit::Exit;
 
 use super::exceptions::SurvivedException;
@@ -18,7 +18,7 @@ use super::lifecycle::{FindingState, Observation, Review, Timestamp, review};
 use super::{dedup, same_cause};
 
 /// The version of the file.
-pub const FORMAT: u32 = 1;
+pub const FORMAT: u32 = 2;
 /// A hunt is inconclusive if more than one in this many episodes has no verdict.
 const UNDECIDED_ONE_IN: u64 = 4;
 
@@ -50,6 +50,7 @@ pub struct Summary {
     /// The episodes that came to their end.
     pub episodes: u64,
     /// The episodes without a verdict, counted by reason.
+    #[serde(with = "exercised::by_reason")]
     pub undecided: BTreeMap<String, u64>,
     /// The directories of the first few episodes without a verdict.
     pub undecided_runs: Vec<String>,
@@ -97,9 +98,9 @@ pub struct Summary {
     /// What did not fit into the time, each with the command that finishes it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unfinished_work: Vec<String>,
-    /// The Chinese for each line of `unfinished_work`. Results of older releases have none.
-    #[serde(default, rename = "unfinished_work_zh", skip_serializing_if = "BTreeMap::is_empty")]
-    pub unfinished_work_in_chinese: BTreeMap<String, String>,
+    /// The `remarks` and the lines of `unfinished_work` that were written in both languages.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub translations: Vec<Bilingual>,
     /// The run directories of the episodes in `unfinished_work`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unfinished_runs: Vec<String>,
@@ -281,16 +282,26 @@ impl Summary {
         add_new(&mut self.remarks, other.remarks);
         self.kept_suites.add(&other.kept_suites);
         add_new(&mut self.unfinished_work, other.unfinished_work);
-        self.unfinished_work_in_chinese.extend(other.unfinished_work_in_chinese);
+        add_new(&mut self.translations, other.translations);
         self.unfinished_runs.extend(other.unfinished_runs);
         self.spare_runs.extend(other.spare_runs);
         self.has_unconfirmed_outage |= other.has_unconfirmed_outage;
         self.has_failure_after_eintr |= other.has_failure_after_eintr;
     }
 
-    pub(crate) fn add_unfinished_work(&mut self, Bilingual { zh, en }: Bilingual) {
-        self.unfinished_work.push(en.clone());
-        self.unfinished_work_in_chinese.insert(en, zh);
+    pub(crate) fn add_unfinished_work(&mut self, work: Bilingual) {
+        self.unfinished_work.push(work.en.clone());
+        add_new(&mut self.translations, [work]);
+    }
+
+    pub(crate) fn add_remark(&mut self, zh: &str, en: &str) {
+        add_new(&mut self.remarks, [en.to_owned()]);
+        add_new(&mut self.translations, [Bilingual { zh: zh.to_owned(), en: en.to_owned() }]);
+    }
+
+    /// A remark or a line of unfinished work in this language, or else in English.
+    pub(crate) fn in_language<'a>(&'a self, line: &'a str, language: Language) -> &'a str {
+        self.translations.iter().find(|both| both.en == line).map_or(line, |both| both.text(language))
     }
 
     /// Adds the findings that it does not have yet.

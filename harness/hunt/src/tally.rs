@@ -17,7 +17,7 @@ use suite::Suite;
 use util::exit::Exit;
 use util::files::shown;
 
-use super::summary::{Summary, add_new};
+use super::summary::Summary;
 
 /// How many kinds of trouble in the logs a hunt lists.
 const LOGGED_MAX: usize = 8;
@@ -52,7 +52,9 @@ impl Finished<'_> {
         }
         self.add_logged_lines(summary);
         self.add_interventions(summary);
-        add_new(&mut summary.remarks, self.record.and_then(judge::unknown_reach).map(str::to_owned));
+        if let Some((zh, en)) = self.record.and_then(judge::unknown_reach) {
+            summary.add_remark(zh, en);
+        }
         self.count_evidence(&mut exercised, &mut summary.scope);
         for span in run_files::fault_spans(self.judged) {
             match span.outcome {
@@ -85,21 +87,25 @@ impl Finished<'_> {
 
     fn add_interventions(&self, summary: &mut Summary) {
         for intervention in self.record.iter().flat_map(|record| &record.interventions) {
-            let remark = match intervention {
-                Intervention::Restart { .. } => {
-                    "nodes made no progress after a disk error, and were restarted"
-                }
-                Intervention::Repair { cause: RepairCause::MajorityLost, .. } => {
-                    "the cluster stayed down after the majority had been lost, so its `repair` was run"
-                }
-                Intervention::Repair { cause: RepairCause::DiskFull, .. } => {
-                    "the cluster stayed down after a disk had been full, so its `repair` was run"
-                }
-                Intervention::Repair { .. } => {
-                    "the cluster stayed down after all nodes had been down, so its `repair` was run"
-                }
+            let (zh, en) = match intervention {
+                Intervention::Restart { .. } => (
+                    "有节点在磁盘错误后停止工作，已将其重启",
+                    "nodes made no progress after a disk error, and were restarted",
+                ),
+                Intervention::Repair { cause: RepairCause::MajorityLost, .. } => (
+                    "失去多数派之后集群没有恢复，因此执行了 `repair`",
+                    "the cluster stayed down after the majority had been lost, so its `repair` was run",
+                ),
+                Intervention::Repair { cause: RepairCause::DiskFull, .. } => (
+                    "磁盘写满之后集群没有恢复，因此执行了 `repair`",
+                    "the cluster stayed down after a disk had been full, so its `repair` was run",
+                ),
+                Intervention::Repair { .. } => (
+                    "所有节点都停止过之后集群没有恢复，因此执行了 `repair`",
+                    "the cluster stayed down after all nodes had been down, so its `repair` was run",
+                ),
             };
-            add_new(&mut summary.remarks, [remark.to_owned()]);
+            summary.add_remark(zh, en);
         }
     }
 

@@ -11,7 +11,7 @@ use util::exit::{Exit, Failure};
 
 use super::exercised::Exercised;
 use super::harm;
-use super::older_releases::verdict;
+use super::older_releases::{omissions, verdict};
 use super::rule::RuleVerdict;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -37,7 +37,11 @@ pub struct Judged {
     pub calls: CallCounts,
     pub faults: FaultCounts,
     /// What the run has put the store through.
-    #[serde(default)]
+    #[serde(
+        default,
+        deserialize_with = "omissions::read",
+        serialize_with = "Exercised::serialize_with_unchecked"
+    )]
     pub exercised: Exercised,
     /// The properties, in the order of the suite.
     pub checks: Vec<Check>,

@@ -77,7 +77,7 @@ pub use claims::{CONTROL, ControlRun};
 pub use evidence::{FaultsRecord, RecordedRun, history_of, traces_again};
 pub use exceptions::{ExceptionKind, Exceptions, LoggedException};
 pub use exercised::{
-    CallSuccess, ClientAnswers, Covered, Exercised, FailingCalls, Item, Omission, Required, Skipped,
+    CallSuccess, ClientAnswers, Covered, Exercised, FailingCalls, Feature, Item, Omission, Required, Skipped,
 };
 use exercised::{unchecked, vacuity};
 use expectation::{Interrupted, RunContext};

@@ -143,9 +143,10 @@ pub fn blames_eintr(record: &RunRecord) -> bool {
     record.limitations.iter().any(is_logged)
 }
 
-/// A remark if the host did not allow a search for the data beyond the reach of disk faults.
-pub fn unknown_reach(record: &RunRecord) -> Option<&'static str> {
-    record.limitations.contains(&Limitation::UnknownReach).then_some(UNKNOWN_REACH)
+/// A remark in Chinese and in English, if the host did not allow a search for the data beyond the reach of disk faults.
+pub fn unknown_reach(record: &RunRecord) -> Option<(&'static str, &'static str)> {
+    let zh = "未检查磁盘故障是否触及了节点的全部数据。这需要 seccomp，并且不能设置 RAFTCHECK_TRACER=off";
+    record.limitations.contains(&Limitation::UnknownReach).then_some((zh, UNKNOWN_REACH))
 }
 
 #[cfg(test)]

@@ -15,7 +15,6 @@ use util::exit::Exit;
 use util::files;
 
 use super::cut;
-use super::gate::Gap;
 
 /// CI servers refuse or hide large reports. The page of the run has the whole proof.
 const PROOF_CHARACTERS: usize = 20_000;
@@ -23,7 +22,7 @@ const PROOF_CHARACTERS: usize = 20_000;
 /// The test suite that has a skipped case for each gap of a gate.
 const NOT_TESTED: &str = "not tested";
 
-pub fn write(path: &Path, all: &[Judged], not_run: &[Omission], gaps: &[Gap]) -> io::Result<()> {
+pub fn write(path: &Path, all: &[Judged], not_run: &[Omission], gaps: &[Omission]) -> io::Result<()> {
     files::replace(path, text(all, not_run, gaps)?.as_bytes())
 }
 
@@ -65,7 +64,7 @@ pub fn write_hunt(
     files::replace(path, report.to_string().map_err(io::Error::other)?.as_bytes())
 }
 
-fn text(all: &[Judged], not_run: &[Omission], gaps: &[Gap]) -> io::Result<String> {
+fn text(all: &[Judged], not_run: &[Omission], gaps: &[Omission]) -> io::Result<String> {
     let mut suites: BTreeMap<&str, TestSuite> = BTreeMap::new();
     let cases = all.iter().map(|judged| (judged.suite.as_str(), judged_case(judged)));
     let missing =
@@ -77,8 +76,8 @@ fn text(all: &[Judged], not_run: &[Omission], gaps: &[Gap]) -> io::Result<String
         case.set_classname(name);
         suite.add_test_case(case);
     }
-    for Gap { what, why } in gaps {
-        let mut case = TestCase::new(what.as_str(), status_of(Exit::Unavailable, why));
+    for Omission { item, reason } in gaps {
+        let mut case = TestCase::new(item.to_string(), status_of(Exit::Unavailable, &reason.why()));
         case.set_classname(NOT_TESTED);
         suites.entry(NOT_TESTED).or_insert_with(|| TestSuite::new(NOT_TESTED)).add_test_case(case);
     }

@@ -15,7 +15,7 @@ pub mod layout;
 mod limitation;
 pub mod loads;
 pub mod log_tail;
-pub mod older_releases;
+mod older_releases;
 pub mod plan;
 mod recovery;
 pub mod roster;

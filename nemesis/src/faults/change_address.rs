@@ -19,7 +19,7 @@ use stores::facts::Addressing;
 use stores::system::{BoxFuture, NodeId, StoreFacts};
 use vocabulary::params::Params;
 
-use crate::description::{FaultTraits, Overrides, Silence};
+use crate::description::{FaultTraits, Overrides, Phrase, Silence};
 use crate::fault::{Fault, FaultKind, Injection, TargetChoice};
 use crate::moves::kill;
 use crate::select::{Limit, Selector, take_out};
@@ -41,7 +41,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         acts_on_links: false,
         is_drawn_by_hunts: true,
         overrides: Overrides {
-            phrase: Some(|_| "a restart with a new address".to_owned()),
+            phrase: Some(|_| Phrase::new("a restart with a new address", "换地址重启")),
             simpler: Some(&super::kill::KIND),
             unsupported: Some(unsupported),
             ..Overrides::NONE

@@ -21,7 +21,7 @@ use stores::storage::FileKind;
 use stores::system::StoreFacts;
 use vocabulary::params::{Params, Setting, SettingType};
 
-use crate::description::{FaultTraits, Overrides};
+use crate::description::{FaultTraits, Overrides, Phrase};
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::{Limit, Selector, take_out};
 use crate::settings::{self, BITS, FOR, LIMIT, TARGET};
@@ -96,14 +96,13 @@ pub(crate) fn kind_of_file(params: &Params) -> Option<FileKind> {
     FileKind::in_placeholder(settings::text(params, "file").ok()?)
 }
 
-fn phrase(params: &Params) -> String {
+fn phrase(params: &Params) -> Phrase {
     match settings::words(params, "how").unwrap_or_default()[..] {
-        ["flip-bits"] => "bit rot",
-        ["delete-file"] => "the loss of a file",
-        ["wipe"] => "the loss of all files",
-        _ => "damage to files",
+        ["flip-bits"] => Phrase::new("bit rot", "位翻转"),
+        ["delete-file"] => Phrase::new("the loss of a file", "丢失一个文件"),
+        ["wipe"] => Phrase::new("the loss of all files", "丢失所有文件"),
+        _ => Phrase::new("damage to files", "文件损坏"),
     }
-    .to_owned()
 }
 
 fn unsupported(params: &Params, store: &StoreFacts) -> Option<String> {

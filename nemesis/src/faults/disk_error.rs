@@ -15,7 +15,7 @@
 use cluster::disk::DiskFault;
 use vocabulary::params::{Params, Setting, SettingType};
 
-use crate::description::{FaultClass, FaultTraits, Overrides};
+use crate::description::{FaultClass, FaultTraits, Overrides, Phrase};
 use crate::disk_faults::{DiskFaultChooser, needs_for};
 use crate::fault::FaultKind;
 use crate::settings::{self, FOR, LIMIT, TARGET};
@@ -63,10 +63,10 @@ pub(crate) const KIND: FaultKind = FaultKind {
     },
 };
 
-fn phrase(params: &Params) -> String {
+fn phrase(params: &Params) -> Phrase {
     match settings::text(params, "on") {
-        Ok(operation) => format!("a failed {operation}"),
-        Err(_) => FaultClass::DISK_ERROR.phrase.to_owned(),
+        Ok(operation) => Phrase::new(format!("a failed {operation}"), format!("{operation} 失败")),
+        Err(_) => Phrase::new(FaultClass::DISK_ERROR.phrase, FaultClass::DISK_ERROR.phrase_zh),
     }
 }
 

@@ -12,7 +12,7 @@
 use cluster::disk::DiskFault;
 use vocabulary::params::{Params, Setting, SettingType};
 
-use crate::description::{FaultClass, FaultTraits, Overrides};
+use crate::description::{FaultClass, FaultTraits, Overrides, Phrase};
 use crate::disk_faults::{DiskFaultChooser, needs};
 use crate::fault::{Fault, FaultKind};
 use crate::settings::{self, FOR, LIMIT, TARGET};
@@ -43,7 +43,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         acts_on_links: false,
         is_drawn_by_hunts: true,
         overrides: Overrides {
-            phrase: Some(|_| "a full or read-only disk".to_owned()),
+            phrase: Some(|_| Phrase::new("a full or read-only disk", "磁盘写满或只读")),
             refuses_writes: Some(|_| true),
             ..Overrides::NONE
         },

@@ -17,7 +17,7 @@ use cluster::control::Shaping;
 use rand::Rng;
 use vocabulary::params::{Params, Setting};
 
-use crate::description::{FaultClass, FaultTraits, Overrides};
+use crate::description::{FaultClass, FaultTraits, Overrides, Phrase};
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::link_scope::LinkScope;
 use crate::link_selector::LinkSelector;
@@ -43,7 +43,10 @@ pub(crate) const KIND: FaultKind = FaultKind {
         silences_target: None,
         acts_on_links: true,
         is_drawn_by_hunts: true,
-        overrides: Overrides { phrase: Some(|_| "late messages".to_owned()), ..Overrides::NONE },
+        overrides: Overrides {
+            phrase: Some(|_| Phrase::new("late messages", "消息延迟")),
+            ..Overrides::NONE
+        },
     },
 };
 

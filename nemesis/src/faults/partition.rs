@@ -23,7 +23,7 @@ use rand::seq::IndexedRandom;
 use stores::system::NodeId;
 use vocabulary::params::{Params, Setting, SettingType};
 
-use crate::description::{FaultClass, FaultTraits, Overrides, Silence};
+use crate::description::{FaultClass, FaultTraits, Overrides, Phrase, Silence};
 use crate::fault::{Fault, FaultKind, Requirements, TargetChoice};
 use crate::select::{Selector, node_named};
 use crate::settings::{self, FOR, TARGET};
@@ -74,7 +74,9 @@ pub(crate) const KIND: FaultKind = FaultKind {
         silences_target: Some(Silence::CutOff),
         acts_on_links: true,
         is_drawn_by_hunts: true,
-        overrides: Overrides { phrase: Some(|_| "a partition".to_owned()), ..Overrides::NONE },
+        overrides: Overrides {
+            phrase: Some(|_| Phrase::new("a partition", "网络分区")), ..Overrides::NONE
+        },
     },
 };
 

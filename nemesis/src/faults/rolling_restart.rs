@@ -10,7 +10,7 @@ use rand::Rng;
 use rand::seq::SliceRandom;
 use vocabulary::params::{Params, Setting, SettingType};
 
-use crate::description::{FaultClass, FaultTraits, Overrides};
+use crate::description::{FaultClass, FaultTraits, Overrides, Phrase};
 use crate::fault::{Fault, FaultKind, TargetChoice};
 use crate::select::Selector;
 use crate::settings::{self, GRACE, TARGET, THEN};
@@ -54,7 +54,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         acts_on_links: false,
         is_drawn_by_hunts: true,
         overrides: Overrides {
-            phrase: Some(|_| "a rolling restart".to_owned()),
+            phrase: Some(|_| Phrase::new("a rolling restart", "滚动重启")),
             is_graceful: Some(|params| settings::text(params, "how") == Ok("stop")),
             ..Overrides::NONE
         },

@@ -17,7 +17,7 @@ use stores::ids::list;
 use stores::system::{BoxFuture, NodeId};
 use vocabulary::params::Params;
 
-use crate::description::{FaultClass, FaultTraits, Overrides, Silence};
+use crate::description::{FaultClass, FaultTraits, Overrides, Phrase, Silence};
 use crate::fault::{Fault, FaultKind, Injection, TargetChoice};
 use crate::moves::stop_methods;
 use crate::select::{Limit, Selector, take_out};
@@ -40,7 +40,7 @@ pub(crate) const KIND: FaultKind = FaultKind {
         acts_on_links: false,
         is_drawn_by_hunts: true,
         overrides: Overrides {
-            phrase: Some(|_| "a stop with SIGTERM".to_owned()),
+            phrase: Some(|_| Phrase::new("a stop with SIGTERM", "进程被 SIGTERM 停止")),
             is_graceful: Some(|_| true),
             ..Overrides::NONE
         },

@@ -52,7 +52,7 @@ fn settings_can_decide_the_class_and_the_phrase() {
     for (entry, class, phrase) in cases {
         let (kind, settings) = read(entry);
         assert_eq!(traits::class_id(kind.name, &settings), class, "{entry}");
-        assert_eq!(traits::phrase(kind.name, &settings), phrase, "{entry}");
+        assert_eq!(traits::phrase(kind.name, &settings).en, phrase, "{entry}");
     }
 }
 

@@ -6,7 +6,7 @@ use checker::history::visible;
 use checker::verdict::counted;
 use episodes::scope::{Gap, Priority, Topic};
 use hunt::summary::Summary;
-use hunt::text::gap_phrase;
+use hunt::text::{gap_phrase, why_unaudited};
 use report::html::overview::{GapRow, GapTable};
 use suite::{Language, NotTested};
 
@@ -35,7 +35,7 @@ pub(super) fn tables(summary: &Summary) -> Vec<GapTable> {
     }
     others.rows.extend(summary.scope.unaudited().iter().map(|(why, count)| GapRow {
         phrases: vec![(format!("the audit of {}", counted(*count, "replicas")), Vec::new())],
-        remedy: visible(why).into_owned(),
+        remedy: visible(why_unaudited(why, Language::En)).into_owned(),
     }));
     [urgent, keys, options, others].into_iter().filter(|table| !table.rows.is_empty()).collect()
 }

@@ -50,10 +50,15 @@ pub(super) fn part(folder: &Path, all: &[StoredRun]) -> Part {
 
 /// What the runs have not checked, by suite. Notes that differ only in their numbers count as one, and the first of them is shown.
 fn unchecked(runs: &[&StoredRun]) -> Vec<String> {
-    let mut notes: BTreeMap<(&str, String), (u64, &str)> = BTreeMap::new();
+    let mut notes: BTreeMap<(&str, String), (u64, String)> = BTreeMap::new();
     for StoredRun { judged, .. } in runs {
         let suite = judged.suite.split_once('/').map_or(judged.suite.as_str(), |(suite, _)| suite);
-        let own = judged.exercised.unchecked.iter().rev().map(|note| (without_numbers(note), note));
+        let own = judged
+            .exercised
+            .unchecked()
+            .rev()
+            .map(|omission| omission.reason.why())
+            .map(|note| (without_numbers(&note), note));
         for (shape, note) in BTreeMap::from_iter(own) {
             notes.entry((suite, shape)).or_insert((0, note)).0 += 1;
         }

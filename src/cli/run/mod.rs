@@ -22,7 +22,7 @@ use clap::builder::PossibleValuesParser;
 use cluster::network::NetworkKind;
 use gate::{Agenda, GatePart, LoadedSuite, Measurements, Ready, Setup};
 use jobs::Job;
-use judge::{Item, Judged, Omission};
+use judge::{Judged, Omission};
 use part_file::PartFile;
 use regressions::is_kept;
 use report::Reporter;
@@ -196,13 +196,13 @@ pub(super) fn main(args: &Args) -> Result<Exit, Failure> {
     }
     print_remarks(ready.iter().map(|(loaded, _)| loaded));
     untested.extend(measurements.untested);
-    for (suite, reason) in measurements.not_run {
+    for Omission { item, reason } in &measurements.not_run {
         terminal::note(&format!(
-            "error: {suite} asks for a capability that could not be measured: {}",
+            "error: {item} asks for a capability that could not be measured: {}",
             reason.why()
         ));
-        not_run.push(Omission { item: Item::Suite(suite), reason });
     }
+    not_run.extend(measurements.not_run);
     untested.iter().filter(|_| !interrupt::interrupted()).for_each(|rule| reporter.left_out(rule));
     let jobs = jobs::of(&ready, first, &share);
     if jobs.is_empty() && not_run.is_empty() && untested.is_empty() {

@@ -1,14 +1,9 @@
 //! Counts what one episode has tested.
 
-use checker::verdict::counted;
-use judge::{AuditCoverage, Covered, Exercised};
-use stores::application::{OWN_INVARIANTS, OWN_LOAD, RETRIES};
+use judge::{AuditCoverage, Covered, Exercised, Feature};
 use suite::{FaultPlan, FaultUse, NotTested, Suite};
 
-use super::{
-    DELETED_KEYS, EARLIER_FILES, EMPTY_VALUES, FEWER_MEMBERS, LARGE_VALUES, MANY_KEYS, MEMBERS_AFTER_RESTORE,
-    Scope, Topic, UNSYNCED_NAMES,
-};
+use super::{Entry, Scope, Topic, id};
 use crate::optional_fault::OptionalFault;
 use crate::situations::Situation;
 use crate::situations::observed::Reached;
@@ -38,7 +33,7 @@ impl Scope {
     /// Adds the pairs of an episode that counts. Only they tell one action from another, and failing reads from failing writes.
     pub fn add_pairs(&mut self, reached: &Reached) {
         for pair in reached.pairs.iter().filter(|pair| pair.situation != Situation::Other) {
-            self.count(Topic::Situations, pair.situation.description().phrase, 1);
+            self.count(Topic::Situations, pair.situation.id(), 1);
         }
         for name in reached.faults.iter().filter(|name| nemesis::faults::find(name).is_none()) {
             self.count(Topic::Faults, name, 1);
@@ -60,20 +55,24 @@ impl Scope {
         }
     }
 
+    pub(super) fn add_application(&mut self, exercised: &Exercised) {
+        for (part, is_tested) in [
+            (Feature::OwnLoad, exercised.checks.contains_key(judge::LOAD)),
+            (Feature::OwnInvariants, exercised.checks.contains_key(judge::INVARIANTS)),
+            (Feature::RetryingClients, exercised.clients.retries > Some(0)),
+        ] {
+            if is_tested {
+                self.count(Topic::Workloads, &id(part), 1);
+            }
+        }
+    }
+
     fn add_episode(&mut self, suite: &Suite, exercised: &Exercised) {
         for kind in suite.workload.kinds().filter(|kind| has_verdict(kind, suite, exercised)) {
             self.count(Topic::Workloads, kind, 1);
         }
-        for (part, is_tested) in [
-            (OWN_LOAD, exercised.checks.contains_key(judge::LOAD)),
-            (OWN_INVARIANTS, exercised.checks.contains_key(judge::INVARIANTS)),
-            (RETRIES, exercised.clients.retries > Some(0)),
-        ] {
-            if is_tested {
-                self.count(Topic::Workloads, part, 1);
-            }
-        }
-        self.count(Topic::Clusters, &counted(suite.system.nodes.into(), "nodes"), 1);
+        self.add_application(exercised);
+        self.count(Topic::Clusters, &suite.system.nodes.to_string(), 1);
         self.add_faults(suite, exercised);
         let is_strict =
             |used: &FaultUse| nemesis::settings::text(&used.settings, "directories") == Ok("strict");
@@ -83,44 +82,48 @@ impl Scope {
             .flat_map(FaultPlan::uses)
             .any(|used| is_strict(used) && exercised.struck.contains_key(&used.fault))
         {
-            self.count(Topic::Data, UNSYNCED_NAMES, 1);
+            self.count(Topic::Data, &id(Feature::UnsyncedNames), 1);
         }
         let values = ValueRange::from_suite(suite);
         if exercised.clients.value_bytes_max > 0 {
-            self.count(Topic::Data, LARGE_VALUES, 1);
+            self.count(Topic::Data, &id(Feature::LargeValues), 1);
             self.value_bytes_max = self.value_bytes_max.max(values.largest_bytes);
         }
         if values.has_empty {
-            self.count(Topic::Data, EMPTY_VALUES, 1);
+            self.count(Topic::Data, &id(Feature::EmptyValues), 1);
         }
         if let Some(audit) = &exercised.audit {
             self.add_audit(audit);
         }
         for resource in exercised.leaks.iter().flat_map(|leaks| &leaks.checked) {
-            self.count(Topic::Leaks, resource.name(), 1);
+            self.count(Topic::Leaks, &id(resource), 1);
         }
     }
 
     fn add_audit(&mut self, audit: &AuditCoverage) {
         for (name, is_tested) in [
-            (MANY_KEYS, audit.keys_at_start >= MANY_KEYS_MIN),
-            (EARLIER_FILES, audit.earlier_runs > 0),
-            (DELETED_KEYS, audit.deleted > 0),
-            (FEWER_MEMBERS, audit.member_lists > 0),
+            (Feature::ManyKeys, audit.keys_at_start >= MANY_KEYS_MIN),
+            (Feature::EarlierFiles, audit.earlier_runs > 0),
+            (Feature::DeletedKeys, audit.deleted > 0),
+            (Feature::FewerMembers, audit.member_lists > 0),
         ] {
             if is_tested {
-                self.count(Topic::Data, name, 1);
+                self.count(Topic::Data, &id(name), 1);
             }
         }
         if audit.skips_members {
             let reason = NotTested::Undecided { why: judge::WHY_NO_MEMBER_LISTS.to_owned() };
-            self.leave_out(Topic::Data, MEMBERS_AFTER_RESTORE, reason);
+            self.leave_out(
+                Topic::Data,
+                &id(Feature::MembersAfterRestore),
+                Entry::bilingual("恢复备份可能带回备份时或首次启动时的成员", reason),
+            );
         }
         for method in audit.audited.values() {
-            self.count(Topic::Replicas, method.text(), 1);
+            self.count(Topic::Replicas, &id(method), 1);
         }
         for gap in audit.unaudited.values() {
-            *self.unaudited.entry(gap.text().to_owned()).or_default() += 1;
+            *self.unaudited.entry(id(gap)).or_default() += 1;
         }
     }
 }

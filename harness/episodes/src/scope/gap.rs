@@ -4,17 +4,17 @@ use std::cmp::Reverse;
 
 use suite::NotTested;
 
-use super::{Item, Topic};
+use super::Topic;
 
 /// Without these keys, no fault can aim at a leader or at a snapshot, which is where most bugs are.
 const KEYS_THAT_AIM_FAULTS: [&str; 2] = ["leader", "logs"];
 
 /// The items that one remedy would add.
 pub struct Gap<'a> {
-    /// `None` if the items only lack time, and in the results of older releases.
+    /// `None` if the items only lack time.
     pub reason: Option<&'a NotTested>,
-    /// The reason in English. `None` if the items only lack time.
-    pub remedy: Option<&'a str>,
+    /// The Chinese for a reason that is a fixed sentence.
+    pub why_zh: Option<&'a str>,
     pub items: Vec<(Topic, &'a str)>,
     pub priority: Priority,
 }
@@ -57,8 +57,8 @@ pub(super) fn rank(gaps: &mut [Gap<'_>]) {
 }
 
 impl Priority {
-    pub(super) fn of(item: &Item) -> Self {
-        match &item.reason {
+    pub(super) fn of(reason: Option<&NotTested>) -> Self {
+        match reason {
             Some(NotTested::Host { .. }) => Self::Host,
             Some(NotTested::MissingKeys { keys }) => {
                 let aims_faults = keys.iter().all(|key| KEYS_THAT_AIM_FAULTS.contains(&key.as_str()));
@@ -66,10 +66,8 @@ impl Priority {
             }
             Some(NotTested::NotChosen { .. }) => Self::Option,
             Some(reason) if reason.is_inapplicable() => Self::Impossible,
-            Some(_) => Self::Time,
-            // Results of older releases have the remedy only in words.
-            None if item.remedy.is_some() => Self::OtherKey,
-            None => Self::Time,
+            Some(NotTested::Other { .. }) => Self::OtherKey,
+            _ => Self::Time,
         }
     }
 }

@@ -1,19 +1,15 @@
-//! Lists what a hunt could test, before its first episode. The suite reader says which keys a store file lacks for each item.
+//! Lists what a store could be tested for, before the first run. The suite reader says which keys a store file lacks for each item.
 
-use checker::verdict::counted;
 use events::moment::Moment;
-use judge::Resource;
+use judge::{Feature, Resource};
 use nemesis::faults::RESTORE_BACKUP;
 use nemesis::traits::{ACTION, FaultClass};
 use rundir::CRASH_AT;
-use stores::application::BACKUPS;
-use stores::facts::{Addressing, Keeps};
+use stores::facts::{Addressing, Keeps, Speaker};
 use suite::{NotTested, Problems};
 use yaml::diagnostics::StoreLack;
 
-use super::{
-    DELETED_KEYS, EARLIER_FILES, EMPTY_VALUES, LARGE_VALUES, MANY_KEYS, Scope, Topic, UNSYNCED_NAMES,
-};
+use super::{Entry, Scope, Topic, id};
 use crate::fault_patterns;
 use crate::optional_fault::OptionalFault;
 use crate::situations::choice::Offer;
@@ -21,21 +17,32 @@ use crate::situations::{READ_ERROR, Situation};
 use crate::subject::{FaultSource, Subject};
 
 /// The remedy for the workloads that need calls of their own. One line for each would bury the rest.
-const MORE_CALLS: &str = "if the store has such calls, add them to `client` (see raftcheck list store-keys)";
-
-const ONLY_IN_SUITES: &str = "a hunt injects these only if it is given a suite that names them";
-const NOT_OF_THIS_STORE: &str = "not possible with this store";
-
-fn add_keys(keys: &[impl AsRef<str>]) -> NotTested {
-    NotTested::MissingKeys { keys: keys.iter().map(|key| key.as_ref().to_owned()).collect() }
+fn more_calls() -> Entry {
+    unsupported(
+        "如果存储支持这类调用，请把它们加入 `client`（见 raftcheck list store-keys）",
+        "if the store has such calls, add them to `client` (see raftcheck list store-keys)",
+    )
 }
 
-fn add_option(option: &str) -> NotTested {
-    NotTested::NotChosen { why: format!("add {option}"), option: Some(option.to_owned()) }
+fn only_in_suites() -> Entry {
+    let why = "a hunt injects these only if it is given a suite that names them";
+    Entry::bilingual("只有搜索的套件列出了这些故障，才会注入", NotTested::not_chosen(why))
 }
 
-fn unsupported(why: &str) -> NotTested {
-    NotTested::Unsupported { why: why.to_owned() }
+fn not_of_this_store() -> Entry {
+    unsupported("这个存储不支持", "not possible with this store")
+}
+
+fn add_keys(keys: &[impl AsRef<str>]) -> Entry {
+    NotTested::missing_keys(keys).into()
+}
+
+fn add_option(option: &str) -> Entry {
+    NotTested::NotChosen { why: format!("add {option}"), option: Some(option.to_owned()) }.into()
+}
+
+fn unsupported(zh: &str, en: &str) -> Entry {
+    Entry::bilingual(zh, NotTested::unsupported(en))
 }
 
 fn lacks(problems: &Problems) -> impl Iterator<Item = &StoreLack> {
@@ -53,18 +60,16 @@ impl Scope {
     pub fn of(subject: &Subject, offer: &Offer) -> Self {
         let mut scope = Self::default();
         if subject.faults == FaultSource::Patterns {
-            scope.list_faults(subject);
-            scope.list_application(subject);
-            scope.list_undrawn_faults(subject);
-            scope.list_actions(subject, offer);
+            scope = Self::of_faults_and_application(subject);
+            scope.list_variants_of_faults(subject, offer);
             scope.list_situations(subject, offer);
             scope.list_workloads(subject);
             scope.list_data(subject);
             scope.list_variations(subject);
             for resource in Resource::ALL {
-                scope.count(Topic::Leaks, resource.name(), 0);
+                scope.count(Topic::Leaks, &id(resource), 0);
                 if !subject.fails_on_leaks {
-                    scope.leave_out(Topic::Leaks, resource.name(), add_option("--fail-on-leaks"));
+                    scope.leave_out(Topic::Leaks, &id(resource), add_option("--fail-on-leaks"));
                 }
             }
         }
@@ -74,13 +79,43 @@ impl Scope {
         scope
     }
 
+    /// The part of the inventory that does not depend on how a hunt draws its episodes.
+    pub(super) fn of_faults_and_application(subject: &Subject) -> Self {
+        let mut scope = Self::default();
+        scope.list_faults(subject);
+        scope.list_application(subject);
+        scope.list_undrawn_faults(subject);
+        let facts = subject.suite().system.facts();
+        facts.harmless_actions().for_each(|action| scope.count(Topic::Faults, &action.name, 0));
+        scope
+    }
+
     fn list_application(&mut self, subject: &Subject) {
-        for (part, missing) in subject.suite().system.facts().application_parts() {
-            let (topic, name) =
-                if part == BACKUPS { (Topic::Faults, RESTORE_BACKUP) } else { (Topic::Workloads, part) };
-            self.count(topic, name, 0);
-            if !missing.is_empty() {
-                self.leave_out(topic, name, add_keys(missing));
+        let facts = subject.suite().system.facts();
+        if !facts.has_store_file || facts.exercise.is_some() {
+            return;
+        }
+        let ids = if facts.speaker == Speaker::Program { "client.request-ids" } else { "{request-id}" };
+        let parts: [(_, _, _, &[&str]); 4] = [
+            (Topic::Workloads, id(Feature::OwnLoad), facts.load.is_none(), &["load"]),
+            (
+                Topic::Workloads,
+                id(Feature::OwnInvariants),
+                facts.invariants().next().is_none(),
+                &["invariants"],
+            ),
+            (Topic::Workloads, id(Feature::RetryingClients), facts.request_ids.is_empty(), &[ids]),
+            (
+                Topic::Faults,
+                RESTORE_BACKUP.to_owned(),
+                facts.restore.is_none(),
+                &["actions.backup", "actions.restore"],
+            ),
+        ];
+        for (topic, id, lacks_keys, keys) in parts {
+            self.count(topic, &id, 0);
+            if lacks_keys {
+                self.leave_out(topic, &id, add_keys(keys));
             }
         }
     }
@@ -119,7 +154,7 @@ impl Scope {
             );
         }
         if let Some(why) = cluster::stalls::NO_BREAKPOINTS {
-            self.exclude_faults(&[cluster::stalls::FAULTS_IN_FUNCTIONS], suite::Lack::Other, why);
+            self.exclude_faults(&[&id(Feature::FaultsInFunctions)], suite::Lack::Other, why);
         }
         self.count(Topic::Faults, "upgrade", 0);
         if subject.old_version().is_none() {
@@ -139,7 +174,7 @@ impl Scope {
                 StoreLack::Key(key) if !keys.contains(&key) => keys.push(key),
                 StoreLack::Key(_) => {}
                 StoreLack::Unsupported(why) if restarts => {
-                    return self.leave_out(Topic::Faults, fault, unsupported(why));
+                    return self.leave_out(Topic::Faults, fault, NotTested::unsupported(why));
                 }
                 StoreLack::Unsupported(_) => return,
             }
@@ -161,23 +196,21 @@ impl Scope {
                 continue;
             }
             let reason = match subject.store.read_steps(&format!("{}: {{}}", kind.name), &system) {
-                Err(problems) if !lacks_only_keys(&problems) => unsupported(NOT_OF_THIS_STORE),
-                _ => NotTested::NotChosen { why: ONLY_IN_SUITES.to_owned(), option: None },
+                Err(problems) if !lacks_only_keys(&problems) => not_of_this_store(),
+                _ => only_in_suites(),
             };
             self.leave_out(Topic::Faults, kind.name, reason);
         }
     }
 
-    fn list_actions(&mut self, subject: &Subject, offer: &Offer) {
-        let facts = subject.suite().system.facts();
-        facts.harmless_actions().for_each(|action| self.count(Topic::Faults, &action.name, 0));
+    fn list_variants_of_faults(&mut self, subject: &Subject, offer: &Offer) {
         if offer.faults.iter().any(|fault| fault == READ_ERROR) {
             self.count(Topic::Faults, READ_ERROR, 0);
         }
         if crate::topic::can_remove_a_member_for_good(subject)
             && offer.faults.iter().any(|fault| fault == "remove-member")
         {
-            self.count(Topic::Data, super::FEWER_MEMBERS, 0);
+            self.count(Topic::Data, &id(Feature::FewerMembers), 0);
         }
     }
 
@@ -189,22 +222,22 @@ impl Scope {
                 description.moment.filter(|needed| subject.moments().all(|moment| moment != *needed));
             let reason = match unseen {
                 _ if offer.situations.contains(&situation) => {
-                    self.count(Topic::Situations, description.phrase, 0);
+                    self.count(Topic::Situations, description.id, 0);
                     continue;
                 }
                 _ if nodes < description.nodes_min => {
                     add_option(&format!("--nodes {}", description.nodes_min))
                 }
-                _ if !subject.store.has_file() => unsupported(NOT_OF_THIS_STORE),
+                _ if !subject.store.has_file() => not_of_this_store(),
                 Some(Moment::Snapshot | Moment::Install) => add_keys(&["logs"]),
                 Some(_) => add_keys(&["leader"]),
                 None if situation == Situation::NewMembers && subject.without.is_empty() => {
                     add_keys(&["actions.add-member", "actions.remove-member"])
                 }
-                None if subject.without.is_empty() => unsupported(NOT_OF_THIS_STORE),
+                None if subject.without.is_empty() => not_of_this_store(),
                 None => super::without(),
             };
-            self.leave_out(Topic::Situations, description.phrase, reason);
+            self.leave_out(Topic::Situations, description.id, reason);
         }
     }
 
@@ -213,27 +246,27 @@ impl Scope {
             if subject.bases.iter().any(|base| base.workload.kind == kind) {
                 self.count(Topic::Workloads, kind, 0);
             } else if subject.store.has_file() {
-                let remedy =
-                    if kind == "lease" { add_keys(&["client.grant-lease"]) } else { unsupported(MORE_CALLS) };
+                let remedy = if kind == "lease" { add_keys(&["client.grant-lease"]) } else { more_calls() };
                 self.leave_out(Topic::Workloads, kind, remedy);
             } else {
-                self.leave_out(Topic::Workloads, kind, unsupported(NOT_OF_THIS_STORE));
+                self.leave_out(Topic::Workloads, kind, not_of_this_store());
             }
         }
     }
 
     fn list_data(&mut self, subject: &Subject) {
         let has_call = |call: &str| subject.store.has_call(call);
-        for name in [MANY_KEYS, EARLIER_FILES, DELETED_KEYS] {
+        for feature in [Feature::ManyKeys, Feature::EarlierFiles, Feature::DeletedKeys] {
+            let name = &id(feature);
             self.count(Topic::Data, name, 0);
             if !has_call("read") || !has_call("write") {
                 self.leave_out(Topic::Data, name, add_keys(&["client.read", "client.write"]));
-            } else if name == DELETED_KEYS && !has_call("delete") {
+            } else if feature == Feature::DeletedKeys && !has_call("delete") {
                 self.leave_out(Topic::Data, name, add_keys(&["client.delete"]));
-            } else if name == EARLIER_FILES
-                && let Some(why) = crate::grown::obstacle_to_reuse(subject)
+            } else if feature == Feature::EarlierFiles
+                && let Some((zh, en)) = crate::grown::obstacle_to_reuse(subject)
             {
-                self.leave_out(Topic::Data, name, unsupported(why));
+                self.leave_out(Topic::Data, name, unsupported(zh, en));
             }
         }
         self.list_values(subject);
@@ -243,40 +276,43 @@ impl Scope {
     fn list_variations(&mut self, subject: &Subject) {
         let facts = subject.suite().system.facts();
         if facts.hunt.has_strict_directories {
-            self.count(Topic::Data, UNSYNCED_NAMES, 0);
+            self.count(Topic::Data, &id(Feature::UnsyncedNames), 0);
         }
         if subject.allows_single_node {
-            self.count(Topic::Clusters, &counted(1, "nodes"), 0);
+            self.count(Topic::Clusters, "1", 0);
         }
         if !subject.store.has_file() || facts.hunt.is_stated {
             return;
         }
         if facts.keeps != Keeps::Nothing {
-            self.leave_out(Topic::Data, UNSYNCED_NAMES, add_keys(&["hunt"]));
+            self.leave_out(Topic::Data, &id(Feature::UnsyncedNames), add_keys(&["hunt"]));
         }
         for nodes in
             [1, 5].into_iter().filter(|nodes| facts.sizes.is_empty() && !subject.sizes.contains(nodes))
         {
-            self.leave_out(Topic::Clusters, &counted(nodes.into(), "nodes"), add_keys(&["hunt"]));
+            self.leave_out(Topic::Clusters, &nodes.to_string(), add_keys(&["hunt"]));
         }
     }
 
     /// Lists the sizes of values. Call it again when a probe has found them.
     pub fn list_values(&mut self, subject: &Subject) {
-        let large = self.item(Topic::Data, LARGE_VALUES);
-        (large.reason, large.remedy) = (None, None);
+        let large = self.item(Topic::Data, &id(Feature::LargeValues));
+        (large.reason, large.why_zh) = (None, None);
         if subject.value_range.largest_bytes == 0 {
             let remedy = if subject.stated_value_range().is_some() {
-                unsupported("`client.limits.value-size` allows only small values")
+                unsupported(
+                    "`client.limits.value-size` 只允许较小的值",
+                    "`client.limits.value-size` allows only small values",
+                )
             } else if subject.store.has_file() {
                 add_keys(&["client.limits.value-size"])
             } else {
-                unsupported("only a store file can have them")
+                unsupported("只有用存储文件描述的存储才支持", "only a store file can have them")
             };
-            self.leave_out(Topic::Data, LARGE_VALUES, remedy);
+            self.leave_out(Topic::Data, &id(Feature::LargeValues), remedy);
         }
         if subject.value_range.has_empty {
-            self.count(Topic::Data, EMPTY_VALUES, 0);
+            self.count(Topic::Data, &id(Feature::EmptyValues), 0);
         }
     }
 }

@@ -1,38 +1,36 @@
-//! The sum of what the episodes of a hunt have tested, from the `Exercised` of each: what the episodes tested and how often, what they did not, and the key or flag that would add it.
+//! The inventory of what a store can be tested for, with how often each item was tested, or else the key or flag that would add it.
+//! A hunt and a gate both count their runs in it.
 //!
 //! Invariant: only episodes with a verdict count, and whatever has the count 0 is reported as not tested. The scopes of several
 //! hunts add up, so a fault that one host cannot inject counts if another host has.
 
 mod count;
 mod gap;
+mod gate;
 mod inventory;
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use serde::{Deserialize, Serialize};
+use judge::Feature;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize, Serializer};
 use suite::{Lack, NotTested};
 
 pub use self::gap::{Gap, Priority};
+pub use self::gate::of_gate;
 
-// The names of the items that are no faults or workloads.
-const MANY_KEYS: &str = "thousands of keys";
-pub const EARLIER_FILES: &str = "files of an earlier episode";
-pub const LARGE_VALUES: &str = "large values";
-const EMPTY_VALUES: &str = "empty values";
-const DELETED_KEYS: &str = "deleted keys";
-const UNSYNCED_NAMES: &str = "the loss of unsynced file names";
-const MEMBERS_AFTER_RESTORE: &str = "the lists of members after a restore";
-const FEWER_MEMBERS: &str = "a member that is removed for good";
-
+/// The kinds of items. Each item has an id. Faults and workloads have those of their registries, or that of a [`Feature`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Topic {
     Faults,
-    /// The situations of nodes, each named by its phrase.
+    /// The situations of nodes.
     Situations,
     Workloads,
+    /// The sizes of clusters.
     Clusters,
+    /// Each is a [`Feature`].
     Data,
     /// The audited replicas, counted by the way in which the audit read them.
     Replicas,
@@ -42,29 +40,58 @@ pub enum Topic {
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-struct Item {
+struct Entry {
     count: u64,
     /// `None` if it has been tested, or only lacks time.
-    #[serde(flatten, skip_serializing_if = "Option::is_none")]
+    #[serde(flatten, serialize_with = "with_why")]
     reason: Option<NotTested>,
-    /// The reason in words, for readers of the JSON. Results of older releases have only this.
+    /// The Chinese for a reason that is a fixed sentence.
     #[serde(skip_serializing_if = "Option::is_none")]
-    remedy: Option<String>,
+    why_zh: Option<String>,
+}
+
+fn with_why<S: Serializer>(reason: &Option<NotTested>, serializer: S) -> Result<S::Ok, S::Error> {
+    match reason {
+        Some(reason) => reason.serialize_with_why(serializer),
+        None => serializer.serialize_none(),
+    }
+}
+
+impl From<NotTested> for Entry {
+    fn from(reason: NotTested) -> Self {
+        Self { reason: Some(reason), ..Self::default() }
+    }
+}
+
+impl Entry {
+    fn bilingual(zh: &str, reason: NotTested) -> Self {
+        Self { why_zh: Some(zh.to_owned()), ..reason.into() }
+    }
+}
+
+/// The id of a variant without fields, such as a [`Feature`].
+fn id(variant: impl Serialize) -> String {
+    serde_json::json!(variant).as_str().unwrap_or_default().to_owned()
+}
+
+/// The variant with this id. `None` for an item that only another release knows.
+pub fn parse<T: DeserializeOwned>(id: &str) -> Option<T> {
+    serde_json::from_value(id.into()).ok()
 }
 
 /// The scope of a hunt. Results of older releases have an empty one.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Scope {
-    items: BTreeMap<Topic, BTreeMap<String, Item>>,
+    items: BTreeMap<Topic, BTreeMap<String, Entry>>,
     /// The largest size of values that an episode drew from.
     value_bytes_max: u64,
-    /// The replicas that an audit could not read, counted by reason.
+    /// The replicas that an audit could not read, counted by the id of the reason.
     unaudited: BTreeMap<String, u64>,
 }
 
-fn without() -> NotTested {
-    NotTested::NotChosen { why: "left out by --without".to_owned(), option: None }
+fn without() -> Entry {
+    Entry::bilingual("已被 --without 排除", NotTested::not_chosen("left out by --without"))
 }
 
 impl Scope {
@@ -72,7 +99,7 @@ impl Scope {
         self.items.is_empty()
     }
 
-    fn item(&mut self, topic: Topic, name: &str) -> &mut Item {
+    fn item(&mut self, topic: Topic, name: &str) -> &mut Entry {
         self.items.entry(topic).or_default().entry(name.to_owned()).or_default()
     }
 
@@ -80,14 +107,14 @@ impl Scope {
         let item = self.item(topic, name);
         item.count = item.count.saturating_add(count);
         if item.count > 0 {
-            (item.reason, item.remedy) = (None, None);
+            (item.reason, item.why_zh) = (None, None);
         }
     }
 
-    fn leave_out(&mut self, topic: Topic, name: &str, reason: NotTested) {
+    fn leave_out(&mut self, topic: Topic, name: &str, entry: impl Into<Entry>) {
         let item = self.item(topic, name);
         if item.count == 0 {
-            (item.remedy, item.reason) = (Some(reason.why()), Some(reason));
+            *item = entry.into();
         }
     }
 
@@ -105,14 +132,14 @@ impl Scope {
 
     /// Notes why the hunt cannot say which functions it has reached.
     pub fn exclude_function_coverage(&mut self, why: String) {
-        self.leave_out(Topic::Data, "the coverage of functions", NotTested::Unsupported { why });
+        self.leave_out(Topic::Data, &id(Feature::FunctionCoverage), NotTested::Unsupported { why });
     }
 
     /// The part that the host or `--without` has ruled out. More time would not add it, so a hunt reports it with any verdict.
     pub fn ruled_out(&self) -> Self {
         let mut faults = self.items.get(&Topic::Faults).cloned().unwrap_or_default();
         faults.retain(|_, item| {
-            matches!(item.reason, Some(NotTested::Host { .. })) || item.reason == Some(without())
+            matches!(item.reason, Some(NotTested::Host { .. })) || item.reason == without().reason
         });
         Self { items: [(Topic::Faults, faults)].into(), ..Self::default() }
     }
@@ -120,15 +147,15 @@ impl Scope {
     /// The faults that were not tested for another reason than time, each with that reason.
     pub fn faults_left_out(&self) -> BTreeMap<String, String> {
         let faults = self.items.get(&Topic::Faults).into_iter().flatten();
-        faults.filter_map(|(name, item)| Some((name.clone(), item.remedy.clone()?))).collect()
+        faults.filter_map(|(name, item)| Some((name.clone(), item.reason.as_ref()?.why()))).collect()
     }
 
     pub fn add(&mut self, other: Scope) {
         for (topic, items) in other.items {
-            for (name, Item { count, reason, remedy }) in items {
-                self.count(topic, &name, count);
-                if let Some(reason) = reason.or(remedy.map(|why| NotTested::Unsupported { why })) {
-                    self.leave_out(topic, &name, reason);
+            for (name, entry) in items {
+                self.count(topic, &name, entry.count);
+                if entry.reason.is_some() {
+                    self.leave_out(topic, &name, entry);
                 }
             }
         }
@@ -161,13 +188,14 @@ impl Scope {
         let mut gaps: Vec<Gap<'_>> = Vec::new();
         for (topic, items) in &self.items {
             for (name, item) in items.iter().filter(|(_, item)| item.count == 0) {
-                let (reason, remedy) = (item.reason.as_ref(), item.remedy.as_deref());
-                match gaps.iter_mut().find(|gap| gap.remedy == remedy) {
+                let (reason, why_zh) = (item.reason.as_ref(), item.why_zh.as_deref());
+                match gaps.iter_mut().find(|gap| gap.reason.map(NotTested::why) == reason.map(NotTested::why))
+                {
                     Some(gap) => gap.items.push((*topic, name)),
                     None => gaps.push(Gap {
                         reason,
-                        remedy,
-                        priority: Priority::of(item),
+                        why_zh,
+                        priority: Priority::of(reason),
                         items: vec![(*topic, name)],
                     }),
                 }
@@ -201,10 +229,14 @@ mod tests {
     const MORE_TIME: &str = "more time";
 
     /// Each item that was not tested, with its remedy.
-    fn remedies(scope: &Scope) -> BTreeMap<&str, &str> {
+    fn remedies(scope: &Scope) -> BTreeMap<&str, String> {
         let mut remedies = BTreeMap::new();
         for gap in scope.gaps() {
-            remedies.extend(gap.items.iter().map(|(_, name)| (*name, gap.remedy.unwrap_or(MORE_TIME))));
+            remedies.extend(
+                gap.items
+                    .iter()
+                    .map(|(_, name)| (*name, gap.reason.map_or(MORE_TIME.to_owned(), NotTested::why))),
+            );
         }
         remedies
     }
@@ -216,7 +248,7 @@ mod tests {
             ("transfer-leader", "`actions.transfer-leader`"),
             ("remove-member", "`actions.remove-member`"),
             ("lease", "`client.grant-lease`"),
-            ("deleted keys", "`client.delete`"),
+            ("deleted-keys", "`client.delete`"),
             ("bit-rot", "--with bit-rot"),
             ("upgrade", "--upgrade-from"),
             ("kill", MORE_TIME),
@@ -256,6 +288,35 @@ mod tests {
     }
 
     #[test]
+    fn a_gate_lists_the_rest_of_the_inventory_by_class() {
+        let subject = minimal_store();
+        let run = judge::Exercised { struck: [("partition".to_owned(), 1)].into(), ..Default::default() };
+        let (tested, gaps) = of_gate(subject.suite(), [&run].into_iter());
+        let why =
+            |what: &str| gaps.iter().find(|gap| gap.item.to_string() == what).map(|gap| gap.reason.why());
+        assert_eq!(Vec::from_iter(tested.iter().map(ToString::to_string)), ["`partition`", "a bad network"]);
+        for what in ["`partition`", "a bad network", "`disk-full`"] {
+            assert_eq!(why(what), None, "{what}");
+        }
+        for (what, remedy) in [
+            ("`flap`", "`raftcheck hunt` tests"),
+            ("a failing disk", "`raftcheck hunt` tests"),
+            ("`bit-rot`", "`raftcheck hunt --with bit-rot"),
+            ("a change of members", "`actions.remove-member`"),
+            ("your own load", "add `load`"),
+        ] {
+            assert!(why(what).is_some_and(|why| why.contains(remedy)), "{what}: {gaps:#?}");
+        }
+    }
+
+    #[test]
+    fn no_key_of_the_json_is_a_phrase() {
+        let scope = scope_of(&minimal_store());
+        assert!(scope.items.values().flat_map(BTreeMap::keys).all(|id| !id.contains(' ')), "{scope:#?}");
+        assert_eq!(serde_json::from_value::<Scope>(serde_json::json!(scope)).unwrap(), scope);
+    }
+
+    #[test]
     fn a_fault_that_the_user_leaves_out_is_not_tested() {
         let mut subject = minimal_store();
         subject.leave_out(&["clock".to_owned()]).unwrap();
@@ -266,14 +327,17 @@ mod tests {
     fn a_fault_counts_if_any_host_has_injected_it() {
         let mut without_fuse = Scope::default();
         without_fuse.exclude_faults(&["disk-full", "disk-slow"], Lack::Disks, "no FUSE");
-        assert_eq!(remedies(&without_fuse), [("disk-full", "no FUSE"), ("disk-slow", "no FUSE")].into());
+        assert_eq!(
+            remedies(&without_fuse),
+            [("disk-full", "no FUSE".into()), ("disk-slow", "no FUSE".into())].into()
+        );
         let mut with_fuse = Scope::default();
         with_fuse.count(Topic::Faults, "disk-full", 2);
         with_fuse.count(Topic::Faults, "kill", 5);
         for (mut first, second) in [(without_fuse.clone(), with_fuse.clone()), (with_fuse, without_fuse)] {
             first.add(second);
             assert_eq!(first.tested(), [(Topic::Faults, vec![("kill", 5), ("disk-full", 2)])].into());
-            assert_eq!(remedies(&first), [("disk-slow", "no FUSE")].into());
+            assert_eq!(remedies(&first), [("disk-slow", "no FUSE".into())].into());
         }
     }
 }

@@ -41,6 +41,7 @@ pub struct Description {
     pub id: &'static str,
     /// What follows "a node that".
     pub phrase: &'static str,
+    pub phrase_zh: &'static str,
     /// The targets around the actor that its rounds may put into it.
     pub(crate) nodes: &'static [&'static str],
     pub(crate) nodes_min: u16,
@@ -73,9 +74,10 @@ impl Situation {
         const ACTOR: &[&str] = &["actor"];
         const NEIGHBOUR: &[&str] = &["neighbour"];
         const EITHER: &[&str] = &["actor", "neighbour"];
-        let of_any_store = |id, phrase, nodes| Description {
+        let of_any_store = |id, (phrase_zh, phrase), nodes| Description {
             id,
             phrase,
+            phrase_zh,
             nodes,
             nodes_min: 3,
             moment: None,
@@ -90,47 +92,68 @@ impl Situation {
             ..at(Moment::Elected, id, phrase, nodes)
         };
         match self {
-            Self::LeadsBareMajority => {
-                partitioned("leads-bare-majority", "leads with a bare majority", ACTOR)
-            }
+            Self::LeadsBareMajority => partitioned(
+                "leads-bare-majority",
+                ("作为 leader 只有刚过半数的支持", "leads with a bare majority"),
+                ACTOR,
+            ),
             Self::CompletesMajority => {
-                partitioned("completes-majority", "completes a bare majority", NEIGHBOUR)
+                partitioned("completes-majority", ("恰好凑足多数派", "completes a bare majority"), NEIGHBOUR)
             }
-            Self::LeadsMinority => partitioned("leads-minority", "leads a minority", ACTOR),
+            Self::LeadsMinority => partitioned("leads-minority", ("领导少数派", "leads a minority"), ACTOR),
             Self::FollowsMinority => Description {
                 nodes_min: 5,
-                ..partitioned("follows-minority", "follows the leader of a minority", NEIGHBOUR)
+                ..partitioned(
+                    "follows-minority",
+                    ("跟随少数派的 leader 工作", "follows the leader of a minority"),
+                    NEIGHBOUR,
+                )
             },
-            Self::UnreplicatedTail => partitioned("unreplicated-tail", "has an unreplicated tail", ACTOR),
-            Self::LogRepaired => partitioned("log-repaired", "has just had its log repaired", ACTOR),
-            Self::Voted => at(Moment::Vote, "voted", "has just voted", ACTOR),
-            Self::Elected => at(Moment::Elected, "elected", "has just been elected", ACTOR),
+            Self::UnreplicatedTail => {
+                partitioned("unreplicated-tail", ("有尚未复制的日志", "has an unreplicated tail"), ACTOR)
+            }
+            Self::LogRepaired => {
+                partitioned("log-repaired", ("日志刚被修复", "has just had its log repaired"), ACTOR)
+            }
+            Self::Voted => at(Moment::Vote, "voted", ("刚投完票", "has just voted"), ACTOR),
+            Self::Elected => at(Moment::Elected, "elected", ("刚当选", "has just been elected"), ACTOR),
             Self::StaleMessages => at(
                 Moment::Elected,
                 "stale-messages",
-                "is about to get a deposed leader's messages",
+                ("即将收到旧 leader 的消息", "is about to get a deposed leader's messages"),
                 &["actor", "actor", "neighbour"],
             ),
-            Self::CatchingUp => of_any_store("catching-up", "is catching up", NEIGHBOUR),
+            Self::CatchingUp => of_any_store("catching-up", ("正在追赶日志", "is catching up"), NEIGHBOUR),
             Self::TookSnapshot => Description {
                 nodes_min: 1,
-                ..at(Moment::Snapshot, "took-snapshot", "has just taken a snapshot", ACTOR)
+                ..at(Moment::Snapshot, "took-snapshot", ("刚生成快照", "has just taken a snapshot"), ACTOR)
             },
-            Self::InstalledSnapshot => {
-                at(Moment::Install, "installed-snapshot", "has just installed a snapshot", NEIGHBOUR)
+            Self::InstalledSnapshot => at(
+                Moment::Install,
+                "installed-snapshot",
+                ("刚安装快照", "has just installed a snapshot"),
+                NEIGHBOUR,
+            ),
+            Self::Restarted => Description {
+                nodes_min: 1,
+                ..of_any_store("restarted", ("刚重启", "has just restarted"), EITHER)
+            },
+            Self::NewMembers => {
+                at(Moment::Elected, "new-members", ("所在集群有新成员", "has new members"), EITHER)
             }
-            Self::Restarted => {
-                Description { nodes_min: 1, ..of_any_store("restarted", "has just restarted", EITHER) }
-            }
-            Self::NewMembers => at(Moment::Elected, "new-members", "has new members", EITHER),
-            Self::Other => {
-                Description { nodes_min: 1, ..of_any_store("other", "is in any other state", EITHER) }
-            }
+            Self::Other => Description {
+                nodes_min: 1,
+                ..of_any_store("other", ("处于其他状态", "is in any other state"), EITHER)
+            },
         }
     }
 
     pub fn id(self) -> &'static str {
         self.description().id
+    }
+
+    pub fn with_id(id: &str) -> Option<Self> {
+        Self::ALL.into_iter().find(|situation| situation.id() == id)
     }
 }
 

@@ -9,7 +9,7 @@ mod failover;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use judge::{Judged, RuleVerdict};
+use judge::{Item, Judged, Omission, RuleVerdict};
 use report::{Reporter, terminal};
 use suite::{FaultPlan, FitError, Measured, NotTested, Problems, Suite, SystemUse, Target, clause};
 
@@ -24,8 +24,8 @@ pub struct Measurements<'a> {
     pub failed: Vec<Judged>,
     /// The rules that the measured store cannot run.
     pub untested: Vec<RuleVerdict>,
-    /// The titles of the other suites that it cannot run.
-    pub not_run: Vec<(String, NotTested)>,
+    /// The other suites that it cannot run.
+    pub not_run: Vec<Omission>,
     setup: Setup<'a>,
     seed: u64,
     /// How many samples of a failover are taken side by side.
@@ -118,7 +118,7 @@ impl<'a> Measurements<'a> {
             (Some((source, _)), Some(rule)) if loaded.part == GatePart::Rule => {
                 self.untested.push(rules::untested(source, rule, reason));
             }
-            _ => self.not_run.push((loaded.suite.title(), reason)),
+            _ => self.not_run.push(Omission { item: Item::Suite(loaded.suite.title()), reason }),
         }
     }
 

@@ -4,12 +4,10 @@
 //! only what its file lacks. The ids of older releases are no format, and `old_ids` has them.
 
 pub(crate) mod observations;
+pub(crate) mod phrases;
 
 use checker::properties::names::LEASE_EXPIRY;
 use checker::verdict::LeaseViolation;
-use episodes::stored_phrases::translated;
-use rundir::older_releases::phrases::faults_in_chinese;
-use suite::Language;
 
 use crate::finding::Finding;
 use crate::summary::Summary;
@@ -30,7 +28,7 @@ fn convert_finding(finding: &mut Finding) {
     finding.lease = finding.lease.or_else(|| lease_violation(&proof?.1));
     if let Some(cause) = &mut finding.cause {
         for (class, phrase) in &cause.fault_classes {
-            let in_chinese = || faults_in_chinese(phrase, &|fault| translated(fault, Language::Zh));
+            let in_chinese = || phrases::faults_in_chinese(phrase);
             cause.fault_classes_in_chinese.entry(class.clone()).or_insert_with(in_chinese);
         }
     }
@@ -65,6 +63,7 @@ pub(crate) fn violated_check(line: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use episodes::exercised::ExercisedTotals;
+    use suite::Language;
 
     use super::*;
     use crate::keep_going_tests::finding;

@@ -23,6 +23,7 @@ const TIMEOUT_SHARE: f64 = 1.0 / 3.0;
 const PATIENCE: Duration = Duration::from_secs(10);
 const TOO_SHORT: &str =
     "--for was too short to measure the failover time of the store, so the hunt assumed 1s";
+const TOO_SHORT_ZH: &str = "--for 太短，来不及测量存储的故障切换时间，所以按 1s 计";
 
 /// The faults with which the failover time is measured.
 /// If no node replaces a leader that is cut off, one may still replace a leader that is paused.
@@ -100,7 +101,7 @@ impl Hunt<'_> {
         // If the faster clocks have spoilt a sample, the one at 1x still decides.
         if !self.measured().has_failover && speed == self.search.given_speed().unwrap_or(1) {
             if self.is_time_over() && self.subject().start_ns > 0 && !self.workers.is_interrupted() {
-                self.remark(TOO_SHORT);
+                self.state().summary.add_remark(TOO_SHORT_ZH, TOO_SHORT);
             }
             self.use_failover(None);
         }
@@ -168,7 +169,7 @@ impl Hunt<'_> {
             self.state().summary.remarks.retain(|remark| remark != TOO_SHORT);
         } else if is_first && (timeout_ns < TIMEOUT_NS || fault.fault != ISOLATION) {
             if timeout_ns < TIMEOUT_NS {
-                self.remark(TOO_SHORT);
+                self.state().summary.add_remark(TOO_SHORT_ZH, TOO_SHORT);
             }
             self.use_failover(None);
         }

@@ -188,6 +188,7 @@ impl Search<'_> {
             file: accepted.file.display().to_string(),
             ids: accepted.ids(),
         });
+        let promise = subject.bases.iter().find_map(judge::weaker_promise);
         Summary {
             format: FORMAT,
             subject: self.name.to_owned(),
@@ -204,7 +205,8 @@ impl Search<'_> {
                 ..HuntCoverage::default()
             },
             kept_going,
-            remarks: Vec::from_iter(subject.bases.iter().find_map(judge::weaker_promise).map(|note| note.en)),
+            remarks: promise.iter().map(|note| note.en.clone()).collect(),
+            translations: Vec::from_iter(promise),
             ..Summary::default()
         }
     }

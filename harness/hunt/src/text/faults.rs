@@ -3,8 +3,7 @@
 use std::collections::BTreeMap;
 
 use checker::params::Params;
-use episodes::stored_phrases::translated;
-use nemesis::traits::{self, FaultClass};
+use nemesis::traits::{self, FaultClass, Phrase};
 use rundir::{CrashEffect, CrashPointHitRecord, Side, Stage};
 use suite::{Language, localized};
 
@@ -29,7 +28,7 @@ impl FaultsBefore<'_> {
     pub(crate) fn phrases(&self, language: Language) -> BTreeMap<String, String> {
         debug_assert!(self.timed.is_sorted_by_key(|fault| fault.nodes), "the faults are sorted by nodes");
         // Each kind of a class is named once. The fault on the most nodes comes last, and so stands for its kind.
-        let mut kinds: BTreeMap<(&str, &str), usize> = BTreeMap::new();
+        let mut kinds: BTreeMap<(&str, &Phrase), usize> = BTreeMap::new();
         for fault in self.timed {
             kinds.insert((&fault.class, &fault.phrase), fault.nodes);
         }
@@ -38,7 +37,7 @@ impl FaultsBefore<'_> {
             classes
                 .entry(class.to_owned())
                 .or_default()
-                .push(translated(kind, language) + &self.at_once(nodes, language));
+                .push(localized!(language, &kind.zh, &kind.en).clone() + &self.at_once(nodes, language));
         }
         if let Some(injection) = self.injections.first() {
             let class = traits::class_id(traits::timed_fault(injection.how), &Params::default());
@@ -50,7 +49,8 @@ impl FaultsBefore<'_> {
                 vec![localized!(language, "线程在 `{places}` 处停顿", "stalls of threads in `{places}`")];
         }
         for (class, phrase) in self.earlier.into_iter().flatten() {
-            let fault = translated(phrase, language);
+            let in_chinese = traits::class(class).map_or(phrase.as_str(), |class| class.phrase_zh);
+            let fault = localized!(language, in_chinese, phrase.as_str());
             let earlier =
                 localized!(language, "{fault}，发生在此前的轮次中", "{fault} in an earlier episode");
             classes.entry(class.clone()).or_insert(vec![earlier]);
@@ -68,7 +68,10 @@ impl FaultsBefore<'_> {
         let event = match how {
             CrashEffect::Error => localized!(language, "{operation} 失败", how.event(point)),
             CrashEffect::Hold => localized!(language, "{operation} 变慢", how.event(point)),
-            CrashEffect::Kill | CrashEffect::PowerFailure => translated(&how.event(point), language),
+            CrashEffect::Kill | CrashEffect::PowerFailure => {
+                let phrase = traits::phrase(traits::timed_fault(*how), &Params::default());
+                localized!(language, phrase.zh, phrase.en)
+            }
         };
         let place = match (how, side) {
             (CrashEffect::Error, _) => localized!(language, "，在 `{point}` 处", " at `{point}`"),
@@ -113,11 +116,11 @@ mod tests {
         }
     }
 
-    fn fault(nodes: usize, class: &str, phrase: &str) -> TimedFault {
+    fn fault(nodes: usize, class: &str, kind: &str) -> TimedFault {
         TimedFault {
             nodes,
             class: class.to_owned(),
-            phrase: phrase.to_owned(),
+            phrase: traits::phrase(kind, &Params::default()),
             kind: String::new(),
             is_graceful: false,
         }
@@ -126,11 +129,11 @@ mod tests {
     #[test]
     fn each_kind_of_fault_of_a_class_is_named_once() {
         let timed = [
-            fault(1, "kill", "a kill"),
-            fault(1, "kill", "a stop with SIGTERM"),
-            fault(1, "pause", "a pause"),
-            fault(1, "pause", "a pause"),
-            fault(3, "kill", "a kill"),
+            fault(1, "kill", "kill"),
+            fault(1, "kill", "stop"),
+            fault(1, "pause", "pause"),
+            fault(1, "pause", "pause"),
+            fault(3, "kill", "kill"),
         ];
         let phrases = before(&timed, &[]).phrases(Language::En);
         assert_eq!(phrases["kill"], "a kill on all nodes at once, and a stop with SIGTERM");
@@ -141,7 +144,7 @@ mod tests {
     fn an_injection_keeps_all_its_circumstances_in_both_languages() {
         let hit = r#"{"at":1,"point":"write log","stage":"first-start","nodes":[1,2],"how":"kill","side":"before"}"#;
         let hit = serde_json::from_str(hit).unwrap();
-        let (timed, hits) = ([fault(1, "kill", "a stop with SIGTERM")], [&hit; 3]);
+        let (timed, hits) = ([fault(1, "kill", "stop")], [&hit; 3]);
         assert_eq!(
             before(&timed, &hits).phrases(Language::En)["kill"],
             "a stop with SIGTERM, and a kill on 2 nodes at once before `write log`, in the first start (one of 3 injections)"

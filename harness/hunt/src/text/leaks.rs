@@ -2,7 +2,6 @@
 
 use checker::history::visible;
 use episodes::leaks::FoundLeak;
-use episodes::stored_phrases::translated;
 use suite::{Language, localized};
 
 use super::count::{Noun, count};
@@ -23,7 +22,7 @@ impl Summary {
             } else {
                 String::new()
             };
-            let resource = translated(leak.resource.name(), language);
+            let resource = super::scope::resource(leak.resource, language);
             let (growth, run) = (leak.sentence(), visible(directory));
             localized!(
                 language,

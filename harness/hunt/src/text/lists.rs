@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use checker::history::visible;
 use episodes::scope::{Gap, Priority, Scope, Topic};
-use episodes::stored_phrases::translated;
 use events::moment::Moment;
 use report::Style;
 use report::document::Document;
@@ -117,7 +116,8 @@ impl Summary {
                 "the leader changed, but the moment `{name}` could not be observed"
             )
         } else {
-            translated(moment.absence(), language)
+            let (zh, en) = moment.absence();
+            localized!(language, zh, en).to_owned()
         }
     }
 
@@ -250,11 +250,11 @@ impl Summary {
             Detail::All => lines,
         };
         let problems = self.problems.iter().map(|problem| problem.why.clone()).collect();
-        let unfinished_line = |line: &String| {
-            let stored = localized!(language, self.unfinished_work_in_chinese.get(line), Some(line));
-            visible(&stored.cloned().unwrap_or_else(|| translated(line, language))).into_owned()
-        };
-        let unfinished = self.unfinished_work.iter().map(unfinished_line).collect();
+        let unfinished = self
+            .unfinished_work
+            .iter()
+            .map(|line| visible(self.in_language(line, language)).into_owned())
+            .collect();
         let shortfalls =
             if self.exit() == Exit::Vacuous { self.shortfall_lines(language) } else { Vec::new() };
         let lists = [
@@ -275,7 +275,11 @@ impl Summary {
             (
                 "备注",
                 "Remarks",
-                self.error.iter().chain(&self.remarks).map(|remark| translated(remark, language)).collect(),
+                self.error
+                    .iter()
+                    .chain(&self.remarks)
+                    .map(|remark| self.in_language(remark, language).to_owned())
+                    .collect(),
             ),
             ("保留的套件", "Kept suites", self.kept_suites.lines("ran")),
             ("已知问题", "Known findings", known_findings(&self.earlier, language)),

@@ -21,7 +21,7 @@ mod verdict;
 use suite::{Language, localized};
 
 pub use self::review::known_findings;
-pub use self::scope::gap_phrase;
+pub use self::scope::{gap_phrase, why_unaudited};
 use crate::summary::Summary;
 
 /// How much is said about what a hunt has and has not tested.

@@ -3,7 +3,6 @@
 use checker::history::visible;
 use episodes::exercised::Shortfall;
 use episodes::leaks::DECIDING_CYCLES;
-use episodes::stored_phrases::translated;
 use suite::{Language, localized};
 
 use super::count::{Noun, count};
@@ -72,7 +71,7 @@ fn line(shortfall: Shortfall<'_>, language: Language) -> String {
             "`{kind}` was skipped all {count} times: {why}. Fix that, or take the fault out of the suite."
         ),
         Shortfall::UnconfirmedLeak(leak) => {
-            let (fault, resource) = (visible(&leak.fault), translated(leak.resource.name(), language));
+            let (fault, resource) = (visible(&leak.fault), super::scope::resource(leak.resource, language));
             localized!(
                 language,
                 "没有一轮测试完成 {DECIDING_CYCLES} 次 `{fault}`，所以{resource}的增长可能是泄漏，也可能是有上限的缓存。\

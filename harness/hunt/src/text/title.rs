@@ -6,7 +6,6 @@
 use checker::history::visible;
 use checker::properties::names;
 use checker::verdict::LeaseViolation;
-use episodes::stored_phrases::translated;
 use judge::{NODES_STAY_UP, RECOVERS, ReplicaDamage};
 use nemesis::traits::{self, FaultClass};
 use report::terminal::shorten;
@@ -235,12 +234,12 @@ fn replica_damage(damage: Option<ReplicaDamage>) -> (&'static str, &'static str)
 }
 
 fn phrase(class: &str, cause: &FindingCause, language: Language) -> String {
-    match traits::all().filter_map(|(_, traits)| traits.class).find(|known| known.id == class) {
+    match traits::class(class) {
         Some(FaultClass::NETWORK) => localized!(language, "网络故障", "a network fault"),
         Some(FaultClass::KILL) if cause.is_after_graceful_stops => {
-            translated("a stop with SIGTERM", language)
+            localized!(language, "进程被 SIGTERM 停止", "a stop with SIGTERM")
         }
-        Some(known) => translated(known.phrase, language),
+        Some(known) => localized!(language, known.phrase_zh, known.phrase).to_owned(),
         None => format!("`{class}`"),
     }
 }

@@ -4,6 +4,7 @@
 
 mod clients;
 pub(crate) mod faults;
+mod feature;
 mod omission;
 mod required;
 mod situation;
@@ -17,11 +18,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use checker::history::visible;
 use checker::verdict::counted;
 pub use clients::ClientAnswers;
+pub use feature::Feature;
 pub use omission::{Item, Omission};
 pub use required::{Covered, Required};
 use rundir::plan::Plan;
 use rundir::{FaultOutcome, FaultSpan, Nanos, without_numbers};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, Serializer};
 use stalls::SymbolLevel;
 use stores::system::NodeId;
 pub(crate) use success::disturbances;
@@ -99,9 +101,6 @@ pub struct Exercised {
     /// For readers of the JSON: the crash point or the moment that a kept suite aims at, if the run never reached it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unreached: Option<String>,
-    /// The sentences of those omissions that the remarks of the run show.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub unchecked: Vec<String>,
     /// `None` if no node ran through enough cycles of one fault.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub leaks: Option<LeakCheck>,
@@ -161,9 +160,29 @@ impl Exercised {
 
     /// Adds what no check has judged, and returns the remarks on that.
     pub(super) fn add_unchecked(&mut self, omissions: Vec<Omission>) -> Vec<String> {
-        self.unchecked.extend(omissions.iter().map(Omission::to_string));
+        let remarks = omissions.iter().map(Omission::to_string).collect();
         self.omissions.extend(omissions);
-        self.unchecked.clone()
+        remarks
+    }
+
+    /// The parts of the run that no check has judged.
+    pub fn unchecked(&self) -> impl DoubleEndedIterator<Item = &Omission> {
+        self.omissions.iter().filter(|omission| {
+            omission.item != Item::Run && matches!(omission.reason, NotTested::Undecided { .. })
+        })
+    }
+
+    /// Writes the fields, and the sentences of [`Self::unchecked`] for readers of the JSON.
+    pub(crate) fn serialize_with_unchecked<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        #[derive(Serialize)]
+        struct WithSentences<'a> {
+            #[serde(flatten)]
+            fields: &'a Exercised,
+            #[serde(skip_serializing_if = "Vec::is_empty")]
+            unchecked: Vec<String>,
+        }
+        WithSentences { fields: self, unchecked: self.unchecked().map(Omission::to_string).collect() }
+            .serialize(serializer)
     }
 
     /// The crash point or the moment that the suite aims at, if the run has injected nothing there.
@@ -190,7 +209,7 @@ impl Exercised {
             }
         }
         parts.extend(self.silent.iter().map(|node| format!("{node} serves nothing")));
-        if !self.unchecked.is_empty() {
+        if self.unchecked().next().is_some() {
             parts.push("not all was checked".to_owned());
         }
         parts.join(", ")

@@ -4,8 +4,10 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 use stores::system::NodeId;
-use suite::NotTested;
+use suite::{Language, NotTested};
 use util::exit::Failure;
+
+use super::Feature;
 
 /// Something that can be tested.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,6 +19,12 @@ pub enum Item {
     Situation,
     /// A kind of fault.
     Fault(String),
+    /// All faults of the class with this id.
+    FaultClass(String),
+    Feature(Feature),
+    /// The loss of the nodes that have this role.
+    Role(String),
+    Rule(String),
     CrashPoint(String),
     Moment(String),
     Check(String),
@@ -31,6 +39,8 @@ pub enum Item {
     StoreFile(Option<String>),
     /// A suite by its name, with that of the cell.
     Suite(String),
+    /// Something that a run of this suite has left unchecked.
+    PartOfSuite(String),
     /// The file of a kept suite, or a folder of such files.
     File(String),
     /// An older release has stored only these words.
@@ -42,7 +52,10 @@ impl fmt::Display for Item {
         match self {
             Self::Run => f.write_str("the run"),
             Self::Situation => f.write_str("the situation of the scenario"),
-            Self::Fault(name) => write!(f, "the fault {name}"),
+            Self::FaultClass(id) => f.write_str(nemesis::traits::class(id).map_or(id, |class| class.phrase)),
+            Self::Feature(feature) => f.write_str(feature.phrase(Language::En)),
+            Self::Role(name) => write!(f, "the loss of the role `{name}`"),
+            Self::Rule(name) => write!(f, "rule {name}"),
             Self::CrashPoint(name) => write!(f, "the crash point {name}"),
             Self::Moment(name) => write!(f, "the moment {name}"),
             Self::Check(name) => write!(f, "the check {name}"),
@@ -50,9 +63,12 @@ impl fmt::Display for Item {
             Self::Replica(node) => write!(f, "the replica on {node}"),
             Self::DiskData => f.write_str("the data outside the simulated disks"),
             Self::Calls(None) => f.write_str("the calls of the clients"),
-            Self::Calls(Some(name)) | Self::StoreFile(Some(name)) => write!(f, "`{name}`"),
+            Self::Fault(name) | Self::Calls(Some(name)) | Self::StoreFile(Some(name)) => {
+                write!(f, "`{name}`")
+            }
             Self::StoreFile(None) => f.write_str("a part of the store file"),
             Self::Suite(name) => write!(f, "suite {name}"),
+            Self::PartOfSuite(name) => write!(f, "a part of {name}"),
             Self::File(words) | Self::Other(words) => f.write_str(words),
         }
     }
@@ -92,8 +108,9 @@ impl From<Omission> for Stored {
 
 impl From<Stored> for Omission {
     fn from(Stored { item, what, suite, file, reason }: Stored) -> Self {
-        let item = item.or(suite.map(Item::Suite)).or(file.map(Item::File)).unwrap_or(Item::Other(what));
-        Self { item, reason }
+        let rule = what.strip_prefix("rule ").map(|name| Item::Rule(name.to_owned()));
+        let item = item.or(suite.map(Item::Suite)).or(file.map(Item::File)).or(rule);
+        Self { item: item.unwrap_or(Item::Other(what)), reason }
     }
 }
 
@@ -132,5 +149,48 @@ impl Omission {
 impl fmt::Display for Omission {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.reason.why())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+    use util::exit::Exit;
+
+    use super::*;
+
+    #[test]
+    fn the_json_has_the_item_and_the_reason_both_typed_and_in_words() {
+        let omission =
+            Omission { item: Item::Rule("vote".to_owned()), reason: NotTested::missing_keys(&["leader"]) };
+        let stored = json!({
+            "item": { "rule": "vote" }, "what": "rule vote",
+            "reason": "missing-keys", "keys": ["leader"], "why": "add `leader` to the store file",
+        });
+        assert_eq!(json!(omission), stored);
+        assert_eq!(serde_json::from_value::<Omission>(stored).unwrap(), omission);
+    }
+
+    #[test]
+    fn the_lists_of_older_releases_keep_all_their_fields() {
+        let why = || "it is old".to_owned();
+        let other = || NotTested::Other { why: why() };
+        for (stored, item, reason) in [
+            (json!({ "what": "clock jumps", "why": why() }), Item::Other("clock jumps".to_owned()), other()),
+            (json!({ "what": "rule vote", "why": why() }), Item::Rule("vote".to_owned()), other()),
+            (json!({ "file": "a.yaml", "why": why() }), Item::File("a.yaml".to_owned()), other()),
+            (
+                json!({ "suite": "kill", "exit": "unavailable", "why": why() }),
+                Item::Suite("kill".to_owned()),
+                NotTested::Failed { exit: Exit::Unavailable, why: why() },
+            ),
+        ] {
+            let read: Omission = serde_json::from_value(stored.clone()).unwrap();
+            assert_eq!(read, Omission { item, reason });
+            assert!(
+                stored.as_object().unwrap().iter().all(|(key, value)| json!(read)[key] == *value),
+                "{stored}"
+            );
+        }
     }
 }

@@ -254,7 +254,7 @@ mod tests {
     #[test]
     fn the_line_names_kinds_and_reasons() {
         let exercised = Exercised {
-            unchecked: vec!["not checked: never".to_owned()],
+            omissions: vec![crate::Omission::unjudged(crate::Item::DiskData, "not checked".to_owned())],
             leader_changes: Some(1),
             restarts: Some(2),
             struck: [("kill".to_owned(), 2), ("pause".to_owned(), 1)].into(),

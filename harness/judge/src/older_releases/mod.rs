@@ -1,5 +1,6 @@
 //! Converts the verdicts that releases up to 0.4.0 stored, with texts in place of typed fields. Only their reader calls this.
 
+pub(crate) mod omissions;
 pub(crate) mod verdict;
 
 use std::path::Path;

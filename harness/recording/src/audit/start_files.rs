@@ -71,7 +71,7 @@ fn fault_classes(plan: &Plan, spans: &[FaultSpan]) -> BTreeMap<String, String> {
             None if nemesis::faults::strikes_at_files(&span.kind, settings) => continue,
             None => span.kind.as_str(),
         };
-        classes.insert(traits::class_id(fault, settings), traits::phrase(fault, settings));
+        classes.insert(traits::class_id(fault, settings), traits::phrase(fault, settings).en);
     }
     classes
 }

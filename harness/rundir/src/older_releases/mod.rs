@@ -3,7 +3,6 @@
 //! Invariant: the phrases here are those that the older releases wrote, so they never follow a change of wording. A conversion fills
 //! only what its file lacks.
 
-pub mod phrases;
 pub(crate) mod record;
 
 use crate::FaultLine;
