@@ -7,6 +7,7 @@
 pub mod mutated;
 
 use std::cell::RefCell;
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 use std::io::Write;
 use std::ops::Range;
 use std::process::ExitCode;
@@ -188,7 +189,8 @@ pub fn main(threads: usize) -> ExitCode {
     // SAFETY: the program has not started a thread yet.
     unsafe { std::env::set_var(SEED, seed().to_string()) };
     let mut tests: Vec<Trial> = inventory::iter::<Test>().flat_map(Test::trials).collect();
-    tests.sort_by(|one, other| one.name().cmp(other.name()));
+    // The tests of one module wait or compute alike. A fixed mix of the modules keeps the cores evenly busy.
+    tests.sort_by_cached_key(|test| BuildHasherDefault::<DefaultHasher>::new().hash_one(test.name()));
     run(tests, threads)
 }
 

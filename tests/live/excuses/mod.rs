@@ -1,4 +1,4 @@
-//! The benchmark of excuses. Each excuse, habit and weaker promise has a pair: a correct store that needs it, and a twin whose bug lies
+//! The benchmark of excuses. Each excuse, habit and weaker promise has a pair: a correct store that needs it, and a mutant whose bug lies
 //! just behind it. The first must pass, and the second must not.
 //!
 //! Invariant: a variant of [`ExitExcuse`] or [`Excuse`] without a pair does not compile, and the record of the correct store must show
@@ -24,38 +24,38 @@ struct Pair {
     /// A text in the result of the correct store, if it has to say that it has used the excuse.
     note: &'static str,
     /// Each has a text of its result, so that it fails for the intended reason.
-    twins: Vec<(Twin, &'static str)>,
+    mutants: Vec<(Twin, &'static str)>,
 }
 
 impl Pair {
-    fn new(correct: Twin, twin: Twin, result: &'static str) -> Self {
-        Self { correct, note: "", twins: vec![(twin, result)] }
+    fn new(correct: Twin, mutant: Twin, result: &'static str) -> Self {
+        Self { correct, note: "", mutants: vec![(mutant, result)] }
     }
 
     fn noting(self, note: &'static str) -> Self {
         Self { note, ..self }
     }
 
-    fn and(mut self, twin: Twin, result: &'static str) -> Self {
-        self.twins.push((twin, result));
+    fn and(mut self, mutant: Twin, result: &'static str) -> Self {
+        self.mutants.push((mutant, result));
         self
     }
 
     fn cases(self, name: &str, has_excuse: impl Fn(&RunRecord) -> bool + Send + 'static) -> Vec<Case> {
-        let Self { correct, note, twins } = self;
+        let Self { correct, note, mutants } = self;
         let of_correct = Case::new(format!("{name}::correct"), move || {
             let Finished { place, done, .. } = correct.run().exits(0);
             let record = RunDir::open(&place.only_run()).and_then(|dir| dir.record()).expect("a record");
             assert!(has_excuse(&record), "the store has not needed its excuse: {done}");
             assert!(words(&done.stdout).contains(note), "{done}");
         });
-        let of_twin = |(number, (twin, result)): (u32, (Twin, &'static str))| {
-            Case::new(format!("{name}::twin-{number}"), move || {
-                let done = twin.run().done;
+        let of_mutant = |(number, (mutant, result)): (u32, (Twin, &'static str))| {
+            Case::new(format!("{name}::mutant-{number}"), move || {
+                let done = mutant.run().done;
                 assert!([1, 2].contains(&done.code()) && words(&done.stdout).contains(result), "{done}");
             })
         };
-        [of_correct].into_iter().chain((1..).zip(twins).map(of_twin)).collect()
+        [of_correct].into_iter().chain((1..).zip(mutants).map(of_mutant)).collect()
     }
 }
 
@@ -78,7 +78,6 @@ macro_rules! pairs {
 }
 
 #[cases]
-#[ignore = "slow: it is the benchmark of excuses"]
 fn pair_of_exit() -> Vec<Case> {
     let pairs = pairs! {
         ExitExcuse::Fault => exits::after_disk_error(),
@@ -95,7 +94,6 @@ fn pair_of_exit() -> Vec<Case> {
 }
 
 #[cases]
-#[ignore = "slow: it is the benchmark of excuses"]
 fn pair_of_absence() -> Vec<Case> {
     let pairs = pairs! {
         Excuse::Removed => members::removed(),
@@ -114,7 +112,6 @@ fn pair_of_absence() -> Vec<Case> {
     pairs.into_iter().flat_map(cases).collect()
 }
 
-/// These are short, so they run with the other live tests.
 #[cases]
 fn pair_of_application() -> Vec<Case> {
     let pairs = [
@@ -133,7 +130,6 @@ fn pair_of_application() -> Vec<Case> {
 }
 
 #[cases]
-#[ignore = "slow: it is the benchmark of excuses"]
 fn pair_of_habit() -> Vec<Case> {
     let pairs = [
         ("child-that-exits", exits::of_child()),
