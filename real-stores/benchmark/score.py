@@ -224,6 +224,7 @@ def parser() -> argparse.ArgumentParser:
     add("--catalogue", type=Path, default=known_bugs.BUGS, metavar="FILE", help="subjects and bugs (default: bugs.toml)")
     work = "where programs and results go (default: %(default)s)"
     add("--work", type=Path, default=Path("raftcheck-runs/real-bugs"), metavar="DIR", help=work)
+    add("--totals", type=Path, metavar="FILE", help="also write the totals of the first hunts as JSON")
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument("--install-only", action="store_true", help="install the subjects, and hunt nothing")
     mode.add_argument("--suites", action="store_true", help="check that each bug's suite shows it. --only takes their names too")
@@ -258,6 +259,8 @@ def main(arguments: list[str]) -> int:
     score = Score(known, results)
     further = [Score(known, results_of(options, known, work / f"hunts-{number}")) for number in range(2, options.hunts + 1)]
     print(score.markdown())
+    if options.totals:
+        options.totals.write_text(json.dumps(score.published()))
     if further:
         print(f"\n{shares([score, *further])}")
     if len(score.found()) < floor:

@@ -161,10 +161,23 @@ class Score:
         names.sort(key=lambda name: -shares[name])
         return [f"* {name}: {counted(bugs[name], 'bug')} in {100 * shares[name]:.0f} % of the time" for name in names]
 
+    def share(self, bugs: list[Bug]) -> tuple[int, int]:
+        """How many of these bugs were found, and how many were sought."""
+        sought = [bug for bug in bugs if bug.counts and self.sought(bug)]
+        return sum(bool(self.groups(bug, *bug.versions)) for bug in sought), len(sought)
+
     def held_back_total(self) -> list[str]:
-        sought = [bug for bug in self.held_back if bug.counts and self.sought(bug)]
-        found = sum(bool(self.groups(bug, *bug.versions)) for bug in sought)
-        return [f"* Held-back bugs found, which are counted apart: {found} of {len(sought)}"] if sought else []
+        found, sought = self.share(self.held_back)
+        return [f"* Held-back bugs found, which are counted apart: {found} of {sought}"] if sought else []
+
+    def published(self) -> dict[str, object]:
+        """The scores of the manual, and the subjects without a verdict."""
+        return {
+            "reported": self.share([bug for bug in self.bugs if bug.report]),
+            "untuned": self.share([bug for bug in self.bugs if bug.untuned]),
+            "held_back": self.share(self.held_back),
+            "problems": [f"{name}: {result.problem}" for name, result in self.results.items() if result.problem],
+        }
 
     def totals(self) -> list[str]:
         sought = [bug for bug in self.bugs if bug.counts and self.sought(bug)]

@@ -3,7 +3,6 @@
 import contextlib
 import io
 import json
-import re
 import subprocess
 import sys
 import tempfile
@@ -286,6 +285,13 @@ class Command(unittest.TestCase):
         self.assertIn("| not hunted | 2: STILL THERE |", text)
         self.assertIn("* kv 1, not hunted: Hidden.", text)
 
+    def test_the_totals_name_a_hunt_without_a_verdict(self) -> None:
+        file = self.work / "totals.json"
+        self.run_score("--only", "kv-1", "--totals", str(file))
+        self.assertEqual(json.loads(file.read_text()), {"reported": [1, 1], "untuned": [0, 0], "held_back": [0, 0], "problems": []})
+        self.run_score("--only", "kv-1", "--totals", str(file), code=70)
+        self.assertIn("kv-1: no verdict", json.loads(file.read_text())["problems"][0])
+
     def test_a_hunt_without_a_verdict_replaces_the_old_result_and_counts_for_nothing(self) -> None:
         self.run_score()
         self.run_score(code=70)
@@ -295,41 +301,13 @@ class Command(unittest.TestCase):
 
 
 class TrackRecord(unittest.TestCase):
-    @staticmethod
-    def part(page: str, name: str) -> str:
-        return page.split(f"<!-- {name}: begin")[1].split(f"<!-- {name}: end")[0].partition("-->")[2].strip()
-
-    def test_only_the_named_part_is_rewritten_and_names_no_run_directory(self) -> None:
-        work = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        before = PAGE.read_text()
-        (work / "page.md").write_text(before)
-        (work / "score.md").write_text(Score(KNOWN, {"kv-2": Result([group(needs=[], point=None)])}).markdown())
-        score.output(sys.executable, STORES / "track-record", "--current", work / "score.md", "--page", work / "page.md",
-                     "--scores", work)
-        after = (work / "page.md").read_text()
-        written = self.part(after, "current versions")
-        self.assertIn("* kv-2: `lost` (wrong-answer; no fault)", (work / "current.md").read_text().splitlines())
-        self.assertNotIn("### Not traced", written)
-        self.assertTrue(written.startswith("| store | bug | report |"))
-        self.assertEqual(after.replace(written, self.part(before, "current versions"), 1), before)
-
-    def test_the_page_agrees_with_the_catalogue_and_with_its_totals(self) -> None:
-        bugs = {bug.what: bug for bug in known_bugs.load().bugs}
-        for name in ["current", "old"]:
-            whole = (STORES / f"benchmark/scores/{name}.md").read_text().replace("](../../", "](../../real-stores/")
-            lines = whole.partition("### Shares")[0].splitlines()
-            _, *rows = [line.strip("| ").split(" | ") for line in lines if line.startswith("| ")]
-            shown = [bugs[row[1]] for row in rows]
-            self.assertEqual([row[-1] for row in rows], [report(bug) for bug in shown])
-            real = [bug for bug in shown if not bug.by_design]
-            if name == "current":
-                listed = [line.strip("| ").split(" | ") for line in self.part(PAGE.read_text(), "current versions").splitlines()[2:]]
-                expected = [[bug.what, report(bug).removeprefix("no report known, ")] for bug in real]
-                self.assertEqual([row[1:] for row in listed], expected)
-            self.assertTrue(any(line.startswith(f"* Bugs found that are not by design: {len(real)} of") for line in lines))
-            # The totals of release 0.3.0 have this count in one line.
-            counts = re.findall(r"(?:With an upstream report|Reported by others[^:]*): (\d+)", "\n".join(lines))
-            self.assertEqual(sum(map(int, counts)), sum(1 for bug in real if bug.report))
+    def test_the_listed_bugs_have_the_sentences_and_the_reports_of_the_catalogue(self) -> None:
+        reports = {bug.what: report(bug).removeprefix("no report known, ") for bug in known_bugs.load().bugs}
+        section = PAGE.read_text().partition("## Bugs in current versions")[2].partition("\n## ")[0]
+        _, *rows = [line.strip("| ").split(" | ") for line in section.splitlines() if line.startswith("| ")]
+        self.assertTrue(rows)
+        for _, what, listed in rows:
+            self.assertEqual(listed, reports.get(what), what)
 
 
 class DebianSid(unittest.TestCase):

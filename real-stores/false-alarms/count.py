@@ -178,6 +178,7 @@ def parser() -> argparse.ArgumentParser:
     add("--out", type=Path, default=Path("raftcheck-runs/false-alarms"), metavar="DIR", help=out)
     programs = "the --work folder of score.py, for stores that do not come from Debian 12 (default: %(default)s)"
     add("--programs", type=Path, default=Path("raftcheck-runs/real-bugs"), metavar="DIR", help=programs)
+    add("--totals", type=Path, metavar="FILE", help="also write the last row of the table as JSON")
     add("--results-only", action="store_true", help="run nothing, and print the table of the --out folder")
     return parser
 
@@ -211,7 +212,10 @@ def main(arguments: list[str]) -> int:
         benchmark.complete(wanted)
     tallies = benchmark.tallies(wanted)
     print(scoreboard.markdown(tallies))
-    return sum(tallies.values(), Tally()).exit_code()
+    total = sum(tallies.values(), Tally())
+    if options.totals:
+        options.totals.write_text(json.dumps(dataclasses.asdict(total)))
+    return total.exit_code()
 
 
 if __name__ == "__main__":

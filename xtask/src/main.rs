@@ -5,6 +5,8 @@
 
 mod bench;
 mod book;
+mod commit;
+mod measure;
 mod optimised;
 mod scores;
 mod selftest;
@@ -16,13 +18,26 @@ use raftcheck::cli::{self, failure};
 use util::allocator::Allocator;
 use util::exit::{Exit, Failure};
 
+use crate::optimised::Build;
+
 #[global_allocator]
 static ALLOCATOR: Allocator = Allocator;
 
 /// The benchmarks, the scores and the answer book of raftcheck.
 #[derive(Parser)]
 #[command(bin_name = "cargo xtask")]
+struct Cli {
+    /// Measure the unoptimised build, to try a tool. Its figures mean nothing
+    #[arg(long)]
+    unoptimised: bool,
+    #[command(subcommand)]
+    task: Task,
+}
+
+#[derive(clap::Subcommand)]
 enum Task {
+    /// Measure the figures of the manual, and write its tables
+    Measure(measure::Args),
     /// Measure raftcheck itself on this host
     Bench(bench::Args),
     /// Run all questions of `ask` as a test of raftcheck itself
@@ -43,24 +58,31 @@ enum Task {
 
 fn main() -> ExitCode {
     let is_of_raftcheck = std::env::args_os().nth(1).is_some_and(|name| cli::has_command(&name));
-    if is_of_raftcheck { cli::main() } else { cli::main_of(Task::command(), carry_out) }.into()
+    if is_of_raftcheck { cli::main() } else { cli::main_of(Cli::command(), carry_out) }.into()
 }
 
-fn carry_out(task: Task) -> Result<Exit, Failure> {
+fn carry_out(Cli { unoptimised, task }: Cli) -> Result<Exit, Failure> {
     cli::log();
+    let build = if unoptimised { Build::Unoptimised } else { Build::Optimised };
     match task {
-        Task::Bench(_) | Task::PlantedBugs(_) if cfg!(debug_assertions) => Err(optimised::repeat_command()),
-        Task::Bench(args) => bench::main(&args).map_err(failure::unless_interrupted),
+        Task::Measure(args) => measure::main(&args, build),
+        Task::Bench(args) => {
+            if !args.is_child() {
+                build.switch_to()?;
+            }
+            bench::main(&args).map_err(failure::unless_interrupted)
+        }
         Task::Selftest(args) => selftest::main(&args),
         Task::Book(args) => book::main(&args),
         Task::PlantedBugs(args) => {
+            build.switch_to()?;
             scores::print_commit();
             bench::detection::main(&args).map_err(failure::unless_interrupted)
         }
-        Task::RealBugs(args) => Err(scores::run("benchmark/score.py", &args)),
-        Task::Mutants(args) => Err(scores::run("mutants/score", &args)),
-        Task::FalseAlarms(args) => Err(scores::run("false-alarms/count.py", &args)),
-        Task::Stores(args) => Err(scores::run("table/make-table", &args)),
+        Task::RealBugs(args) => scores::run("benchmark/score.py", &args, build),
+        Task::Mutants(args) => scores::run("mutants/score", &args, build),
+        Task::FalseAlarms(args) => scores::run("false-alarms/count.py", &args, build),
+        Task::Stores(args) => scores::run("table/make-table", &args, build),
     }
 }
 
@@ -70,9 +92,9 @@ mod tests {
 
     #[test]
     fn no_task_hides_behind_a_command_of_raftcheck() {
-        Task::command().debug_assert();
+        Cli::command().debug_assert();
         assert!(cli::has_command("record".as_ref()));
-        for task in Task::command().get_subcommands() {
+        for task in Cli::command().get_subcommands() {
             assert!(!cli::has_command(task.get_name().as_ref()), "{task}");
         }
     }

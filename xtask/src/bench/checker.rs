@@ -44,6 +44,12 @@ pub(super) struct Args {
     case: Option<usize>,
 }
 
+impl Args {
+    pub(super) fn is_child(&self) -> bool {
+        self.case.is_some()
+    }
+}
+
 /// Most time and memory that one judgement may take.
 pub(super) const TIME: Duration = Duration::from_secs(60);
 pub(super) const MEMORY_BYTES: usize = 2 << 30;

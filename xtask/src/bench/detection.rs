@@ -1,5 +1,6 @@
 //! `cargo xtask planted-bugs`: the score of `hunt`. Each unsafe rule value of the bundled node is one bug to find.
 
+use std::num::NonZero;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
@@ -58,6 +59,12 @@ pub(crate) struct Args {
     /// Only 15 values that earlier releases were developed against
     #[arg(long)]
     sample: bool,
+    /// Only the first N of the chosen values
+    #[arg(long, value_name = "N")]
+    first: Option<NonZero<usize>>,
+    /// Also write the median seconds of the first column to this file, as a JSON list with `null` for each miss
+    #[arg(long, value_name = "FILE")]
+    totals: Option<PathBuf>,
     /// With `--checks store-file`, the raftcheck program that runs the nodes; this one if not given
     #[arg(long, value_name = "FILE")]
     program: Option<PathBuf>,
@@ -161,6 +168,7 @@ pub(crate) fn main(args: &Args) -> Result<Exit, Failure> {
         .filter(|value| !args.sample || SAMPLE.contains(value))
         .filter(|value| args.half.is_none() || Half::of(value) == args.half)
         .filter(|value| args.only.is_empty() || args.only.iter().any(|text| value.contains(text)))
+        .take(args.first.map_or(usize::MAX, NonZero::get))
         .collect();
     if values.is_empty() {
         return Err(Failure::usage(
@@ -208,6 +216,9 @@ pub(crate) fn main(args: &Args) -> Result<Exit, Failure> {
             values.len(),
             counts.join(", ")
         ));
+    }
+    if let (Some(file), Some(setup)) = (&args.totals, setups.first()) {
+        util::files::replace(file, serde_json::json!(setup.medians).to_string().as_bytes())?;
     }
     Ok(Exit::AsExpected)
 }
@@ -298,6 +309,13 @@ fn searches(args: &Args, value: &str, setup: &Setup, seed: u64) -> Result<Vec<Se
             return Err(Failure::new(Exit::Interrupted, ""));
         }
         let finding = summary.findings.first();
+        if let (None, exit @ (Exit::Harness | Exit::Unavailable)) = (finding, summary.exit()) {
+            let folder = util::shell::path(&out.keep());
+            return Err(Failure::new(
+                exit,
+                format!("the hunt of `{value}` has failed. Its runs are in {folder}"),
+            ));
+        }
         let fails_control =
             finding.map_or(Ok(false), |finding| fails_on_correct_node(finding, &subject, value, &pool))?;
         if fails_control {

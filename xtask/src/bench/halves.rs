@@ -20,7 +20,7 @@ const OUT_OF_REACH: [(&str, &str); 12] = [
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub(super) enum Half {
+pub(crate) enum Half {
     /// The bugs to work with
     Development,
     /// The bugs that give the score
@@ -29,7 +29,7 @@ pub(super) enum Half {
 
 impl Half {
     /// `None` if the bug cannot show through the store file.
-    pub(super) fn of(bug: &str) -> Option<Self> {
+    pub(crate) fn of(bug: &str) -> Option<Self> {
         if OUT_OF_REACH.iter().any(|(part, _)| bug.contains(part)) {
             return None;
         }

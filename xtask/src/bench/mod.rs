@@ -4,7 +4,7 @@ mod checker;
 pub(crate) mod detection;
 mod greedy;
 mod groups;
-mod halves;
+pub(crate) mod halves;
 mod large;
 mod mechanisms;
 mod network;
@@ -41,6 +41,13 @@ pub(super) struct Args {
     /// Be the program whose clock is changed
     #[arg(long, hide = true)]
     victim: bool,
+}
+
+impl Args {
+    /// Whether a benchmark has started this process, and so has chosen its build.
+    pub(crate) fn is_child(&self) -> bool {
+        self.inside || self.victim || matches!(&self.part, Some(Part::Checker(args)) if args.is_child())
+    }
 }
 
 /// The measurements that have a subcommand of their own.
@@ -80,17 +87,17 @@ struct Row {
 
 const SANDBOX: &str = "sandbox, 5 hosts and switch ready";
 const CUT: &str = "cut of all links of 5 nodes in effect";
-const SYNC: &str = "write and fdatasync on a disk that can fail";
+pub(crate) const SYNC: &str = "write and fdatasync on a disk that can fail";
 const LEADER: &str = "first leader of 5 nodes after `run` started";
 const CLOCK: &str = "a moved clock beside the kernel's, per reading";
 const PATCH: &str = "clocks of its own for a starting program";
-const RATE: &str = "operations recorded per second, 3 nodes";
-const PROCESSOR: &str = "processor time for 10,000 calls, recorded and judged";
+pub(crate) const RATE: &str = "operations recorded per second, 3 nodes";
+pub(crate) const PROCESSOR: &str = "processor time for 10,000 calls, recorded and judged";
 const END: &str = "from the last operation to the verdict";
 const INSIDE_MEMORY: &str = "memory of the recording process";
 const OUTSIDE_MEMORY: &str = "memory of the judging process";
 
-const ADDED: &str = "round trip through the switch, beyond the kernel's bridge";
+pub(crate) const ADDED: &str = "round trip through the switch, beyond the kernel's bridge";
 const KERNEL_TRIP: &str = "round trip over the kernel's bridge";
 const STREAM: &str = "one TCP stream through the switch";
 const KERNEL_STREAM: &str = "one TCP stream over the kernel's bridge";
@@ -229,7 +236,7 @@ fn table(rows: &[Row]) -> String {
 }
 
 /// Three figures are enough for a noisy machine.
-fn number(value: f64) -> String {
+pub(crate) fn number(value: f64) -> String {
     match value {
         value if value.abs() >= 100.0 => format!("{value:.0}"),
         value if value.abs() >= 1.0 => format!("{value:.1}"),
