@@ -12,8 +12,8 @@ pub(super) const MEASUREMENT: Measurement = Measurement { name: NAME, part: "tab
 const RUNS: usize = 3;
 
 fn costs(sample: Sample) -> Vec<Cost> {
-    // The script gives nine designs four faults each.
-    vec![Cost::new(9 * 4 * sample.count(RUNS), "run", 7).side_by_side(6)]
+    // The script runs nine designs in turn. Each gets four faults, six runs at a time.
+    vec![Cost::new(9 * (4 * sample.count(RUNS)).div_ceil(6), "round of runs", 9)]
 }
 
 fn run(session: &mut Session) -> Result<Vec<Figure>, Failure> {

@@ -53,9 +53,13 @@ fn postgres(session: &mut Session) -> Result<Option<Vec<String>>, Failure> {
 }
 
 fn costs(sample: Sample) -> Vec<Cost> {
-    // The cells of a database run side by side, after a run without faults.
-    let databases = sample.count(DATABASES.len());
-    vec![Cost::installs(databases), Cost::new(databases, "database", 60)]
+    let databases = sample.first(&DATABASES);
+    let cells = databases.iter().map(|database| database.cells.len()).sum();
+    vec![
+        Cost::installs(databases.len()),
+        Cost::new(databases.len(), "calibration", 25),
+        Cost::new(cells, "row", 20),
+    ]
 }
 
 fn run(session: &mut Session) -> Result<Vec<Figure>, Failure> {

@@ -41,7 +41,7 @@ const MEASUREMENTS: &[Measurement] = &[
     stores::MEASUREMENT,
     isolation::MEASUREMENT,
     designs::MEASUREMENT,
-    speed::COMMANDS,
+    speed::LARGE_HISTORY,
     speed::HARNESS,
     speed::CHECKER,
 ];

@@ -17,13 +17,13 @@ pub(super) const MEASUREMENT: Measurement = Measurement { name: NAME, part: NAME
 const CATALOGUE: &str = "real-stores/benchmark/bugs.toml";
 /// The subjects that the catalogue marks as `scored`.
 const SUBJECTS: [&str; 8] = [
+    "pysyncobj-0.3.17",
+    "pysyncobj-0.3.11",
     "etcd-gateway-3.4.3",
     "etcd-gateway-3.4.23",
     "zookeeper-3.8.0",
     "nats-2.9.10",
     "hashicorp-raft-1.1.2",
-    "pysyncobj-0.3.11",
-    "pysyncobj-0.3.17",
     "valkey-cluster-9.1.0",
 ];
 const SHRINK_SECONDS: u32 = 30;
@@ -38,7 +38,7 @@ struct Totals {
 }
 
 fn seconds(sample: Sample) -> u32 {
-    sample.seconds(240, 90)
+    sample.seconds(210, 90)
 }
 
 fn costs(sample: Sample) -> Vec<Cost> {
@@ -46,7 +46,7 @@ fn costs(sample: Sample) -> Vec<Cost> {
     vec![
         Cost::installs(subjects),
         Cost::new(subjects, "hunt, with its final checks", seconds(sample) + 35),
-        Cost::new(subjects / 2, "finding that is shrunk, and hunted again", 2 * SHRINK_SECONDS),
+        Cost::new(subjects, "finding that is shrunk, and hunted again", 2 * SHRINK_SECONDS),
     ]
 }
 
@@ -82,10 +82,11 @@ fn run(session: &mut Session) -> Result<Vec<Figure>, Failure> {
         ("held-back", "further reported bugs, which are held back as a blind test", totals.held_back),
     ];
     let figure = |(id, title, (found, sought))| {
-        let result = if sought == 0 { "not measured".to_owned() } else { format!("{found} of {sought}") };
-        Figure::new(&format!("{NAME}/{id}"), &sample).scored(title, result)
+        (sought > 0).then(|| {
+            Figure::new(&format!("{NAME}/{id}"), &sample).scored(title, format!("{found} of {sought}"))
+        })
     };
-    Ok(scores.map(figure).to_vec())
+    Ok(scores.into_iter().filter_map(figure).collect())
 }
 
 /// A copy of the catalogue for a trial, which must not spend the blind test.

@@ -13,11 +13,11 @@ use crate::bench::{self, number};
 const PART: &str = "speed";
 const RUNS: usize = 3;
 
-pub(super) const COMMANDS: Measurement = Measurement {
-    name: "commands",
+pub(super) const LARGE_HISTORY: Measurement = Measurement {
+    name: "large-history",
     part: PART,
-    costs: |sample| vec![Cost::new(sample.count(RUNS), "`run` and `check`", 12)],
-    run: commands,
+    costs: |sample| vec![Cost::new(1, "`generate`", 5), Cost::new(sample.count(RUNS), "`check`", 1)],
+    run: large_history,
 };
 pub(super) const HARNESS: Measurement = Measurement {
     name: "harness",
@@ -46,29 +46,23 @@ fn cell([median, min, max]: [f64; 3], unit: &str) -> String {
     format!("{}{unit} ({}..{})", number(median), number(min), number(max))
 }
 
-fn commands(session: &mut Session) -> Result<Vec<Figure>, Failure> {
+fn large_history(session: &mut Session) -> Result<Vec<Figure>, Failure> {
     let (runs, operations) = (session.sample.count(RUNS), session.sample.count(1_000_000));
     let raftcheck = |line: &str| session.output(session.raftcheck().args(line.split(' ')), &[0]);
-    let timed = |title: String, line: &str| {
-        let mut times = Vec::new();
-        for _ in 0..runs {
-            let begun = Instant::now();
-            raftcheck(line)?;
-            times.push(begun.elapsed().as_secs_f64());
-        }
-        times.sort_by(f64::total_cmp);
-        Ok::<_, Failure>(vec![title, cell([times[runs / 2], times[0], times[runs - 1]], " s")])
-    };
     raftcheck(&format!(
         "generate history --operations {operations} --clients 50 --unknown 1% --format edn --out history.edn"
     ))?;
-    let run = "run partition --seed 1 --speed 4x";
-    let rows = [
-        timed(format!("`{run}`"), run)?,
-        timed(format!("`check` of {}", counted(operations, "operation")), "check history.edn")?,
-    ];
-    let sample = format!("{} of each command", counted(runs, "run"));
-    Ok(vec![Figure::new(COMMANDS.name, sample).with_table(&["command", "time"], &rows)])
+    let mut times = Vec::new();
+    for _ in 0..runs {
+        let begun = Instant::now();
+        raftcheck("check history.edn")?;
+        times.push(begun.elapsed().as_secs_f64());
+    }
+    times.sort_by(f64::total_cmp);
+    let row =
+        vec![counted(operations, "operation"), cell([times[runs / 2], times[0], times[runs - 1]], " s")];
+    let head = ["history", "from the file to the verdict"];
+    Ok(vec![Figure::new(LARGE_HISTORY.name, counted(runs, "run")).with_table(&head, &[row])])
 }
 
 fn harness(session: &mut Session) -> Result<Vec<Figure>, Failure> {

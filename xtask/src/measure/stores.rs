@@ -101,7 +101,7 @@ fn figure(columns: &[Column]) -> Result<Figure, Failure> {
         rows.push(row);
     }
     let head = [&["store"], &FAULTS.map(|(heading, _)| heading)[..], &["failover"]].concat();
-    let sample = format!("{} faults on each of {}", FAULTS.len(), counted(columns.len(), "configuration"));
+    let sample = format!("{} with {} faults each", counted(columns.len(), "configuration"), FAULTS.len());
     let result = format!("{unsafe_cells} of {}", FAULTS.len() * columns.len());
     let title = "cells of [the table of real stores](real-stores.md) in which a fault harms the data";
     Ok(Figure::new(NAME, sample).scored(title, result).with_table(&head, &rows))
