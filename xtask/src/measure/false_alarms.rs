@@ -43,7 +43,7 @@ pub(super) const ENGINES: Measurement = measurement!(
 pub(super) const REAL_STORES: Measurement = measurement!(
     "alarms-real",
     "false alarms on real stores",
-    &[Batch(Kind::Hunt(120), QUIET, &["etcd", "hashicorp-raft"])]
+    &[Batch(Kind::Hunt(180), QUIET, &["etcd", "hashicorp-raft"])]
 );
 pub(super) const GATES: Measurement = measurement!(
     "alarms-gate",
@@ -62,7 +62,7 @@ struct Batch(Kind, &'static str, &'static [&'static str]);
 
 #[derive(Clone, Copy)]
 enum Kind {
-    /// A hunt of this many seconds.
+    /// A hunt of this many seconds, also in a smaller sample: a shorter one would have too few episodes for a verdict.
     Hunt(u32),
     /// The suites of a store, with their number and their jobs in stores.toml.
     Suites {
@@ -75,13 +75,9 @@ enum Kind {
 }
 
 impl Kind {
-    fn hunt_seconds(whole: u32, sample: Sample) -> u32 {
-        sample.seconds(whole, 60)
-    }
-
-    fn cost(self, stores: usize, sample: Sample) -> Cost {
+    fn cost(self, stores: usize) -> Cost {
         match self {
-            Self::Hunt(whole) => Cost::new(stores, "hunt", Self::hunt_seconds(whole, sample) + 20),
+            Self::Hunt(seconds) => Cost::new(stores, "hunt", seconds + 20),
             Self::Suites { count, jobs } => {
                 Cost::new(stores * count, "suite", SUITE_SECONDS + 8).side_by_side(jobs)
             }
@@ -90,9 +86,9 @@ impl Kind {
         }
     }
 
-    fn arguments(self, sample: Sample) -> [String; 2] {
+    fn arguments(self) -> [String; 2] {
         let (kind, size) = match self {
-            Self::Hunt(whole) => ("hunt", format!("--for={}s", Self::hunt_seconds(whole, sample))),
+            Self::Hunt(seconds) => ("hunt", format!("--for={seconds}s")),
             Self::Suites { .. } | Self::Controls => ("suites", format!("--suites-for={SUITE_SECONDS}s")),
             Self::Gate => ("gate", "--gates=1".to_owned()),
         };
@@ -129,7 +125,7 @@ struct Totals {
 }
 
 fn costs(batches: &[Batch], sample: Sample) -> Vec<Cost> {
-    let runs = batches.iter().map(|Batch(kind, _, stores)| kind.cost(sample.count(stores.len()), sample));
+    let runs = batches.iter().map(|Batch(kind, _, stores)| kind.cost(sample.count(stores.len())));
     [Cost::installs(1)].into_iter().chain(runs).collect()
 }
 
@@ -153,7 +149,7 @@ fn run(id: &str, title: &str, batches: &[Batch], session: &mut Session) -> Resul
             continue;
         }
         let mut command = session.script("real-stores/false-alarms/count.py");
-        command.args(kind.arguments(session.sample)).args(["--load", load, "--out", &number.to_string()]);
+        command.args(kind.arguments()).args(["--load", load, "--out", &number.to_string()]);
         command.arg("--programs").arg(&session.work).arg("--only").args(&stores);
         let totals: Totals = session.totals(&mut command, &[0, 1, 2])?;
         if !totals.problems.is_empty() {
