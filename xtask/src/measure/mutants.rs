@@ -45,7 +45,7 @@ fn run(session: &mut Session) -> Result<Vec<Figure>, Failure> {
     let all = caught.len() + other.len() + missed.len();
     let mut sample = format!("one attempt for each of {} of gokv", counted(all, "mistake"));
     if !other.is_empty() {
-        sample += &format!("; {} more failed it with other violations", other.len());
+        sample += &format!("; {} more with only other violations", other.len());
     }
     let uncaught = Vec::from_iter(other.iter().chain(&missed).map(|name| format!("`{name}`")));
     let figure = Figure::new(NAME, sample)
