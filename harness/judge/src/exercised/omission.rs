@@ -3,6 +3,7 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 use stores::system::NodeId;
 use suite::{Language, NotTested};
 use util::exit::Failure;
@@ -75,42 +76,50 @@ impl fmt::Display for Item {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "Stored", into = "Stored")]
+#[serde(try_from = "Value", into = "Stored")]
 pub struct Omission {
     pub item: Item,
     pub reason: NotTested,
 }
 
 /// The JSON of an omission. It has the item and the reason in words too, and the lists of older releases have nothing else.
-#[derive(Serialize, Deserialize)]
+#[derive(Serialize)]
 struct Stored {
+    #[serde(flatten)]
+    item: StoredItem,
+    #[serde(flatten, serialize_with = "NotTested::serialize_with_why")]
+    reason: NotTested,
+}
+
+#[derive(Serialize, Deserialize)]
+struct StoredItem {
     item: Option<Item>,
-    #[serde(default)]
-    what: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    what: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     suite: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     file: Option<String>,
-    #[serde(
-        flatten,
-        serialize_with = "NotTested::serialize_with_why",
-        deserialize_with = "NotTested::deserialize_or_why"
-    )]
-    reason: NotTested,
 }
 
 impl From<Omission> for Stored {
     fn from(Omission { item, reason }: Omission) -> Self {
         let (suite, file) = (item.suite().map(str::to_owned), item.file().map(str::to_owned));
-        Self { what: item.to_string(), item: Some(item), suite, file, reason }
+        // This reason has a `what` of its own.
+        let what = (!matches!(reason, NotTested::NotReached { .. })).then(|| item.to_string());
+        Self { item: StoredItem { item: Some(item), what, suite, file }, reason }
     }
 }
 
-impl From<Stored> for Omission {
-    fn from(Stored { item, what, suite, file, reason }: Stored) -> Self {
+impl TryFrom<Value> for Omission {
+    type Error = serde_json::Error;
+
+    fn try_from(stored: Value) -> Result<Self, Self::Error> {
+        let StoredItem { item, what, suite, file } = StoredItem::deserialize(&stored)?;
+        let what = what.unwrap_or_default();
         let rule = what.strip_prefix("rule ").map(|name| Item::Rule(name.to_owned()));
         let item = item.or(suite.map(Item::Suite)).or(file.map(Item::File)).or(rule);
-        Self { item: item.unwrap_or(Item::Other(what)), reason }
+        Ok(Self { item: item.unwrap_or(Item::Other(what)), reason: NotTested::deserialize_or_why(&stored)? })
     }
 }
 
@@ -169,6 +178,15 @@ mod tests {
         });
         assert_eq!(json!(omission), stored);
         assert_eq!(serde_json::from_value::<Omission>(stored).unwrap(), omission);
+    }
+
+    #[test]
+    fn a_reason_keeps_its_own_what() {
+        let stored =
+            json!({ "item": { "moment": "install" }, "reason": "not-reached", "what": "an install" });
+        let read: Omission = serde_json::from_value(stored).unwrap();
+        assert_eq!(read.reason, NotTested::NotReached { what: "an install".to_owned() });
+        assert_eq!(serde_json::from_str::<Omission>(&serde_json::to_string(&read).unwrap()).unwrap(), read);
     }
 
     #[test]

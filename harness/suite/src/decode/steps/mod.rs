@@ -19,7 +19,6 @@ mod values;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub(crate) use args::choice;
 use events::{EventKind, EventKinds};
 use keys::{
     ATTEMPTS, BESIDE, BODY, FINISH, LABEL, LIMIT, MISSED, NOTE, OP_TIMEOUT, PROCEDURES, RULE, STEPS, TAKES,
