@@ -1,4 +1,4 @@
-//! Embeds the general suites, and tells the program how far it is optimised.
+//! Embeds the general suites.
 //!
 //! Invariant: every YAML file that lies directly in `suites` is in the list, so a new suite is a new file and no more.
 
@@ -7,7 +7,6 @@ use std::path::PathBuf;
 use std::{env, fs, io};
 
 fn main() -> io::Result<()> {
-    println!("cargo::rustc-env=OPT_LEVEL={}", env::var("OPT_LEVEL").unwrap_or_default());
     let folder = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").unwrap_or_default()).join("suites");
     println!("cargo::rerun-if-changed={}", folder.display());
     let mut files = fs::read_dir(folder)?.map(|file| Ok(file?.path())).collect::<io::Result<Vec<_>>>()?;

@@ -1,9 +1,6 @@
 //! The `raftcheck` command. Everything is in the library; see `docs/architecture.md`.
 
-use util::allocator::Allocator;
-
-#[global_allocator]
-static ALLOCATOR: Allocator = Allocator;
+use allocator as _;
 
 fn main() -> std::process::ExitCode {
     raftcheck::cli::main().into()

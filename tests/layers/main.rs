@@ -11,8 +11,9 @@ const CRATES: [&str; 9] =
     ["units", "vocabulary", "checker", "workloads", "stores", "cluster", "nemesis", "raftkv", "designs"];
 
 /// The crates of `harness/`. Each uses only those before it.
-const HARNESS: [&str; 20] = [
+const HARNESS: [&str; 21] = [
     "util",
+    "allocator",
     "events",
     "script",
     "yaml",

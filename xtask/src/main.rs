@@ -13,15 +13,12 @@ mod selftest;
 
 use std::process::ExitCode;
 
+use allocator as _;
 use clap::{CommandFactory, Parser};
 use raftcheck::cli::{self, failure};
-use util::allocator::Allocator;
 use util::exit::{Exit, Failure};
 
 use crate::optimised::Build;
-
-#[global_allocator]
-static ALLOCATOR: Allocator = Allocator;
 
 /// The benchmarks, the scores and the answer book of raftcheck.
 #[derive(Parser)]

@@ -14,7 +14,7 @@ use std::cell::Cell;
 use std::ptr::null_mut;
 use std::sync::OnceLock;
 
-/// The allocator; `main` makes it the global one.
+/// The allocator; the crate `allocator` makes it the global one.
 pub struct Allocator;
 
 /// The message and the exit code of a process that gets no memory.

@@ -293,7 +293,7 @@ fn search(
         "正在搜索 {key}，时长 {limit}，起始种子 {seed}，最多同时运行 {jobs} 个集群",
         "hunting {key} for {limit} from seed {seed}, with up to {clusters} at a time"
     ));
-    if env!("OPT_LEVEL") == "0" {
+    if cfg!(debug_assertions) {
         note("note: this build is not optimised, so it hunts slowly. Build it with --release");
     }
     let start = Instant::now();
