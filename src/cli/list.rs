@@ -246,7 +246,7 @@ fn sentence(name: &str, summary: &str) -> Item {
 fn items(topic: Topic, registry: &Registry) -> Result<Vec<Item>, Failure> {
     Ok(match topic {
         Topic::Suites => builtin_suites::all().map(carried_suite).chain([rules_of_raft()]).collect(),
-        Topic::Stores => registry.systems.iter().map(system).collect(),
+        Topic::Stores => registry.systems().map(system).collect(),
         Topic::StoreKeys => store_keys(),
         // Only a program has them.
         Topic::Functions => Vec::new(),
@@ -272,9 +272,8 @@ fn items(topic: Topic, registry: &Registry) -> Result<Vec<Item>, Failure> {
             })
             .collect(),
         Topic::Rules => registry
-            .systems
-            .iter()
-            .filter(|system| system.entry.name == BUNDLED.name)
+            .system(BUNDLED.name)
+            .into_iter()
             .filter_map(|system| system.rules.as_ref())
             .flat_map(rules)
             .collect(),

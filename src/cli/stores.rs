@@ -12,8 +12,7 @@ use super::{builtin_suites, failure};
 
 /// The registry with the store of a file, under the name by which a suite calls it. The name of a built-in store needs no file.
 pub fn with_file(registry: Registry, path: &Path, name: &str) -> Result<Registry, Failure> {
-    if registry.systems.iter().any(|system| system.entry.name == name || system.file.as_deref() == Some(name))
-    {
+    if registry.system(name).is_some() {
         return Ok(registry);
     }
     let shown = path.display().to_string();
@@ -26,7 +25,7 @@ pub fn with_file(registry: Registry, path: &Path, name: &str) -> Result<Registry
         )));
     }
     let bytes = bytes.map_err(|error| {
-        let names: Vec<&str> = registry.systems.iter().map(|system| system.entry.name).collect();
+        let names: Vec<&str> = registry.systems().map(|system| system.entry.name).collect();
         let file = PathBuf::from(format!("{shown}.yaml"));
         let help = if file.is_file() {
             format!("did you mean {}?", shell::path(&file))

@@ -148,7 +148,7 @@ fn checks_that_count_majorities_are_left_out_under_other_rules() {
 
 #[test]
 fn episodes_of_every_store_read_back_from_their_text() {
-    for (position, system) in suite::registry().systems.iter().enumerate() {
+    for (position, system) in suite::registry().systems().enumerate() {
         let subject = subject(system.entry.name, &[]);
         for seed in testkit::seeds(testkit::rounds(20)) {
             let drawn = drawn_without(&subject, seed, &["clock"]);

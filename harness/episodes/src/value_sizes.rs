@@ -267,7 +267,7 @@ mod tests {
     #[test]
     fn the_probe_fits_every_store_with_registers() {
         let registry = suite::registry();
-        for system in &registry.systems {
+        for system in registry.systems() {
             let subject = Subject::from_store(system.entry.name, &[], &registry).unwrap();
             if subject.bases.iter().any(takes_sizes) {
                 subject.probe_suite(&PROBED_BYTES).unwrap_or_else(|failure| panic!("{}", failure.message));

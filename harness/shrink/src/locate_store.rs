@@ -62,11 +62,7 @@ fn find_folder(
     let Some(store) = system.described.as_deref_mut() else { return Ok(None) };
     let name = store.name.clone();
     let recorded = store.folder.clone();
-    let shipped = if is_in_a_cache(store) {
-        suite::shipped::descriptions().find(|description| description.name == name)
-    } else {
-        None
-    };
+    let shipped = if is_in_a_cache(store) { suite::shipped::description(&name) } else { None };
     // The name of such a folder is a hash of its files.
     if let Some(same) =
         shipped.as_ref().filter(|description| description.folder.file_name() == recorded.file_name())

@@ -101,7 +101,7 @@ mod tests {
 
     #[test]
     fn the_store_file_has_the_defaults_of_the_keys() {
-        let store = crate::shipped::descriptions().find(|store| store.name == NAME).unwrap();
+        let store = crate::shipped::description(NAME).unwrap();
         let default = |name| &*store.settings.iter().find(|setting| setting.name == name).unwrap().values[0];
         assert_eq!(SETTINGS.map(|(_, setting)| default(setting)), ["100", "1000", ""]);
     }

@@ -28,12 +28,10 @@ pub fn files(store: &str) -> impl Iterator<Item = (&'static str, &'static str)> 
     })
 }
 
-/// All descriptions. A test makes sure that each can be read.
-pub fn descriptions() -> impl Iterator<Item = Description> {
-    names().filter_map(|name| {
-        let (file, text) = files(name).next()?;
-        read_store(file, text.as_bytes(), &folder(name)).ok()
-    })
+/// The description of a store. A test makes sure that each can be read.
+pub fn description(store: &str) -> Option<Description> {
+    let (file, text) = files(store).next()?;
+    read_store(file, text.as_bytes(), &folder(store)).ok()
 }
 
 /// Writes the files of a store to its folder, if it is one that the program carries.

@@ -5,6 +5,7 @@
 //! the name of a setting is shown at that setting. Deliberately absent: the real entries; see `registries.rs`.
 
 use std::borrow::Cow;
+use std::sync::LazyLock;
 
 use checker::params::{Params, Setting};
 use events::EventKinds;
@@ -21,8 +22,10 @@ use workloads::Workload;
 /// All that a suite can name.
 #[derive(Clone)]
 pub struct Registry {
-    /// Systems, by the name after `use:`.
-    pub systems: Vec<SystemEntry>,
+    /// The systems that are written in Rust, and those of the user's store files.
+    pub(crate) own: Vec<SystemEntry>,
+    /// The store files that the program carries, by name. Each is read only when it is asked for.
+    pub(crate) shipped: &'static [(&'static str, ShippedSystem)],
     pub workloads: Vec<WorkloadEntry>,
     pub faults: Vec<FaultEntry>,
     /// Checks: properties of the history and of the traces.
@@ -30,6 +33,9 @@ pub struct Registry {
     /// Measures that thresholds bound.
     pub measures: Vec<MeasureEntry>,
 }
+
+pub(crate) type ShippedSystem =
+    LazyLock<Option<SystemEntry>, Box<dyn FnOnce() -> Option<SystemEntry> + Send>>;
 
 #[derive(Clone, Debug)]
 pub struct RegistryEntry {
@@ -160,20 +166,38 @@ pub enum CountCeiling {
 }
 
 impl Registry {
-    pub fn system(&self, name: &str) -> Option<&SystemEntry> {
-        let by_file = self.systems.iter().find(|system| system.file.as_deref() == Some(name));
-        by_file.or_else(|| self.systems.iter().find(|system| system.entry.name == name))
+    /// The system that this word after `use:` stands for: a store file, else a built-in store, else the name in a store file.
+    pub fn system(&self, word: &str) -> Option<&SystemEntry> {
+        let named = |has_file| {
+            self.own.iter().find(|system| system.entry.name == word && system.file.is_some() == has_file)
+        };
+        (self.own.iter().find(|system| system.file.as_deref() == Some(word)))
+            .or_else(|| named(false))
+            .or_else(|| self.shipped.iter().find(|(name, _)| *name == word)?.1.as_ref())
+            .or_else(|| named(true))
+    }
+
+    /// All systems, the built-in ones first.
+    pub fn systems(&self) -> impl Iterator<Item = &SystemEntry> {
+        let is_shipped =
+            |system: &SystemEntry| self.shipped.iter().any(|(name, _)| *name == system.entry.name);
+        let in_rust = self.own.iter().filter(move |system| system.file.is_none() && !is_shipped(system));
+        let shipped = self.shipped.iter().filter_map(|(name, _)| self.system(name));
+        in_rust.chain(shipped).chain(self.own.iter().filter(|system| system.file.is_some()))
     }
 
     /// Gives a store the old version that the arguments of `--upgrade-from` name.
     pub fn upgrade_from(&mut self, store: &str, arguments: &[String]) -> Result<(), String> {
         let failed = |why: String| format!("--upgrade-from: {why}");
-        let found = self.system(store).and_then(|entry| self.systems.element_offset(entry));
-        let entry = &mut self.systems[found.ok_or_else(|| format!("there is no store `{store}`"))?];
+        let mut entry = self.system(store).ok_or_else(|| format!("there is no store `{store}`"))?.clone();
         let old = Version::of_arguments(arguments).map_err(|error| failed(error.to_string()))?;
         let old = Version { role: entry.facts.upgrade.from.role.clone(), ..old };
         entry.mistake_in_version(&old).map(failed).map_or(Ok(()), Err)?;
         entry.old_version = Some(old);
+        match self.system(store).and_then(|known| self.own.element_offset(known)) {
+            Some(at) => self.own[at] = entry,
+            None => self.own.push(entry),
+        }
         Ok(())
     }
 

@@ -17,24 +17,25 @@ use workloads::WorkloadKind;
 
 use super::bundled;
 use super::entries::{
-    CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry, Registry, RegistryEntry, SystemEntry,
-    Unit, WorkloadEntry, WorseDirection,
+    CheckEntry, CountCeiling, EvidenceSource, FaultEntry, MeasureEntry, Registry, RegistryEntry,
+    ShippedSystem, SystemEntry, Unit, WorkloadEntry, WorseDirection,
 };
 use super::{etcd, shipped};
 
 /// All the words that a suite can use.
 pub fn registry() -> Registry {
-    static SHIPPED: LazyLock<Vec<SystemEntry>> =
-        LazyLock::new(|| shipped::descriptions().filter_map(described).map(etcd::with_keys).collect());
-    let mut registry = registry_of(bundled::built_in_systems());
-    registry.systems.extend_from_slice(&SHIPPED);
-    registry
+    static SHIPPED: LazyLock<Vec<(&str, ShippedSystem)>> = LazyLock::new(|| {
+        let read = |name| described(shipped::description(name)?).map(etcd::with_keys);
+        shipped::names().map(|name| (name, ShippedSystem::new(Box::new(move || read(name))))).collect()
+    });
+    Registry { shipped: &SHIPPED, ..registry_of(bundled::built_in_systems()) }
 }
 
 /// The registry with only these systems.
 pub(super) fn registry_of(systems: &[SystemKind]) -> Registry {
     Registry {
-        systems: systems.iter().filter_map(system).collect(),
+        own: systems.iter().filter_map(system).collect(),
+        shipped: &[],
         workloads: workloads::registry().iter().map(workload).collect(),
         faults: nemesis::faults::registry().iter().map(fault).collect(),
         checks: properties::registry().iter().map(check).chain(OF_REPORTS.map(check_of_reports)).collect(),
@@ -70,7 +71,7 @@ fn system(kind: &SystemKind) -> Option<SystemEntry> {
 /// Adds the store of `description` to `registry`, under the name of its file.
 pub(super) fn with_store(mut registry: Registry, file: &str, description: Description) -> Registry {
     registry
-        .systems
+        .own
         .extend(described(description).map(|entry| SystemEntry { file: Some(file.to_owned()), ..entry }));
     registry
 }

@@ -54,7 +54,7 @@ const PRESET: &str = "preset";
 
 pub(super) fn shape(registry: &Registry) -> Value {
     let keys = [system_keys(), programs::program_keys()].concat();
-    let built_in = registry.systems.iter().map(|system| {
+    let built_in = registry.systems().map(|system| {
         let mut keys = keys.clone();
         keys.retain(|key| key.name != RULES.name || system.rules.is_some());
         let mut shape = shapes::selected(&system.entry, USE.name, keys);
@@ -191,7 +191,7 @@ fn lookup<'v>(node: &YamlNode, registry: &'v Registry, out: &mut Diagnostics) ->
     let name = &scalar(node, "the name of a system", out)?.text;
     let found = registry.system(name);
     if found.is_none() {
-        let known: Vec<&str> = registry.systems.iter().map(|system| system.entry.name).collect();
+        let known: Vec<&str> = registry.systems().map(|system| system.entry.name).collect();
         out.push(unknown(&node.place, "system", name, &known));
     }
     found

@@ -52,7 +52,8 @@ const PARTITION: [Setting; 3] = [
 
 pub(super) fn registry() -> Registry {
     Registry {
-        systems: vec![raftkv(), etcd()],
+        shipped: &[],
+        own: vec![raftkv(), etcd()],
         workloads: crate::registry().workloads,
         faults: vec![
             fault("partition", &PARTITION),

@@ -282,7 +282,7 @@ fn a_store_that_is_added_for_each_run_takes_its_memory_once() {
     let kept = || {
         let store = read_store("my-kv.yaml", MY_KV.as_bytes(), "/".as_ref()).unwrap();
         let words = crate::registries::with_store(registry(), "my-kv.yaml", store);
-        words.systems.last().unwrap().description.unwrap()
+        words.systems().last().unwrap().description.unwrap()
     };
     assert!(std::ptr::eq(kept(), kept()));
 }

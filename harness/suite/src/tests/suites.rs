@@ -64,7 +64,7 @@ fn every_suite_is_read_and_valid() {
 fn every_example_is_read_and_its_own() {
     let words = registry();
     let head = "version: 1\nname: example\nduration: 30s\n";
-    for system in &words.systems {
+    for system in words.systems() {
         let example = &system.entry.example;
         let source = |kind| format!("{head}system: {example}\nworkload: {{ kind: {kind} }}\n");
         let kinds = [("write", "register, mix: { write: 1 }"), ("enqueue", "queue"), ("add", "set")];
@@ -120,8 +120,8 @@ fn every_example_is_read_and_its_own() {
 #[test]
 fn defaults_and_listed_values_are_accepted() {
     let words = registry();
-    assert!(!words.systems.is_empty() && !words.faults.is_empty() && !words.checks.is_empty());
-    for system in &words.systems {
+    assert!(words.systems().next().is_some() && !words.faults.is_empty() && !words.checks.is_empty());
+    for system in words.systems() {
         let Some(rule_book) = &system.rules else { continue };
         assert!(rule_book.presets.iter().any(|(preset, _)| *preset == rule_book.default_preset));
         for rule in &rule_book.rules {
@@ -170,7 +170,7 @@ fn every_fault_is_used_by_a_suite_and_those_for_any_process_by_one_of_etcd() {
         }
     }
     let words = registry();
-    let etcd = words.systems.iter().find(|system| system.entry.name == "etcd").expect("etcd");
+    let etcd = words.systems().find(|system| system.entry.name == "etcd").expect("etcd");
     // Those that break what any Raft relies on say nothing about etcd, and only one build of it is installed.
     let unsafe_by_nature =
         ["upgrade", "disk-error", "disk-full", "disk-flip", "disk-damage", "data-damage", "twin"];
@@ -218,7 +218,7 @@ fn a_system_that_is_made_while_the_program_runs_has_words_of_its_own() {
 #[test]
 fn the_places_of_crash_at_are_those_of_the_bundled_node() {
     let words = registry();
-    let raftkv = words.systems.iter().find(|system| system.entry.name == "raftkv").expect("raftkv");
+    let raftkv = words.systems().find(|system| system.entry.name == "raftkv").expect("raftkv");
     assert_eq!(nemesis::faults::POINTS, raftkv.failpoints);
 }
 
