@@ -124,6 +124,8 @@ pub(crate) enum AfterExit {
     Start,
     /// As `Start`. A node that has lost one of its servers counts as down, and is restarted as a whole.
     StartWhole,
+    /// Somebody else has started it already, so an exit since then is its own.
+    WasStarted,
     Leave,
 }
 
@@ -173,6 +175,7 @@ fn bring_one_back(
                     started => started.map(|()| "started"),
                 }
             }
+            (ProcessState::Down, AfterExit::WasStarted) => Ok("was started, and has exited since"),
             (ProcessState::Down, AfterExit::Leave) => {
                 Ok("is gone; it was paused, not killed, so it is not started")
             }

@@ -18,7 +18,7 @@ use crate::baseline::{Difference, verify_baseline};
 use crate::claims::{Claims, FaultId, stronger};
 use crate::fault::{Fault, Injection};
 use crate::ledger::{Ledger, LedgerEntry};
-use crate::moves::together;
+use crate::moves::{AfterExit, bring_back, together};
 use crate::target::{Before, Effect, Links, NotUndone, Target, Undone, before, effect, undo};
 
 /// How often healing tries what fails, and how long it waits before the second and later tries.
@@ -227,12 +227,24 @@ impl Nemesis {
     /// Undoes one fault. Waits for its injection where that is still under way. After [`NemesisError::Stuck`] and
     /// [`NemesisError::Outstanding`] it may be tried again.
     pub async fn undo(&self, id: FaultId) -> Result<EndedFault, NemesisError> {
+        self.end(id, false).await
+    }
+
+    /// Undoes a fault whose nodes the caller has started already. One that has exited since then is not started once more.
+    pub async fn hand_back(&self, id: FaultId) -> Result<EndedFault, NemesisError> {
+        self.end(id, true).await
+    }
+
+    async fn end(&self, id: FaultId, are_started: bool) -> Result<EndedFault, NemesisError> {
         let (target, busy) = self.find(id)?;
         let _busy = busy.lock().await;
         let (before, certainty) = self.faults().ending(id).ok_or(NemesisError::NotActive(id))?;
         let effect = effect(&target, &before, self.control.as_ref());
         let undone = match &target {
             Target::Links(cut) => cut.release(&SharedLinks { nemesis: self, id }),
+            Target::Down(_) | Target::DiskEdited(_) if are_started => {
+                bring_back(target.processes(), AfterExit::WasStarted, self.control.as_ref()).await
+            }
             _ => undo(&target, self.control.as_ref()).await,
         };
         match undone {

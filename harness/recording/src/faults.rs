@@ -13,7 +13,7 @@ use events::moment::aim;
 use nemesis::baseline::Difference;
 use nemesis::claims::FaultId;
 use nemesis::fault::{Fault, Injection, TargetChoice};
-use nemesis::nemesis::{Nemesis, NemesisError};
+use nemesis::nemesis::{EndedFault, Nemesis, NemesisError};
 use nemesis::node_fault::{NodeFault, NodeFaultKind};
 use nemesis::snapshot::ClusterSnapshot;
 use nemesis::target::{Effect, Target};
@@ -260,7 +260,7 @@ impl FaultExecutor {
 
     /// Undoes a fault. Returns `Undone` or `Stuck`, or `None` if it is not in force.
     pub(super) async fn end(&self, id: FaultId) -> Result<Option<FaultEvent>> {
-        self.undo(id, None).await
+        self.record_end(id, self.nemesis.undo(id).await, None)
     }
 
     /// Ends a fault without undoing it, because a later fault of this kind has taken its node.
@@ -299,11 +299,16 @@ impl FaultExecutor {
             RestoredBy::Step => "until a step had it running again",
             RestoredBy::OtherFault => "until another fault restarted it",
         };
-        self.undo(id, Some(Effect::Seen(effect.to_owned()))).await
+        self.record_end(id, self.nemesis.hand_back(id).await, Some(Effect::Seen(effect.to_owned())))
     }
 
-    async fn undo(&self, id: FaultId, effect: Option<Effect>) -> Result<Option<FaultEvent>> {
-        let event = match self.nemesis.undo(id).await {
+    fn record_end(
+        &self,
+        id: FaultId,
+        ended: std::result::Result<EndedFault, NemesisError>,
+        effect: Option<Effect>,
+    ) -> Result<Option<FaultEvent>> {
+        let event = match ended {
             Ok(ended) => {
                 FaultEvent::Undone { how: ended.undone.done, effect: effect.unwrap_or(ended.effect) }
             }

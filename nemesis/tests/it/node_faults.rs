@@ -21,6 +21,15 @@ async fn inject(nemesis: &Nemesis, id: FaultId, kind: NodeFaultKind) -> Injectio
 }
 
 #[tokio::test(start_paused = true)]
+async fn a_node_that_was_started_and_is_down_again_is_not_started_twice() {
+    let (model, nemesis) = nemesis(3);
+    proof(inject(&nemesis, ONE, NodeFaultKind::Kill).await);
+    nemesis.hand_back(ONE).await.expect("it is active");
+    assert_eq!(model.process(N2), ProcessState::Down);
+    assert!(nemesis.heal().await.ended.is_empty());
+}
+
+#[tokio::test(start_paused = true)]
 async fn a_kill_takes_the_place_of_a_pause_without_resuming_the_node() {
     let (model, nemesis) = nemesis(3);
     proof(inject(&nemesis, ONE, NodeFaultKind::Pause).await);

@@ -180,7 +180,7 @@ impl StepExecutor {
     /// Ends the faults that have kept a node down or paused, because the node runs.
     async fn release(&self, node: NodeId) -> Done<()> {
         let mut active = self.active.lock().await;
-        // The node may have exited since its start. The end of its fault would then start it once more.
+        // A node that has exited since its start stays in the ledger, so the healing starts it.
         if self.cluster.process(node) == ProcessState::Down {
             return Ok(());
         }
