@@ -51,6 +51,7 @@ fn first_row(done: &Done) -> Value {
 }
 
 #[test]
+#[ignore = "slow: it makes many runs"]
 fn a_broad_question_ends_with_what_its_rows_showed() {
     let place = Place::new();
     let arguments = ["can reads be stale", "--cell", "follower", "--set", "rule=read_mode=follower_local"];

@@ -28,7 +28,8 @@ fn a_finding_is_kept_and_the_language_changes_nothing_that_is_stored() {
     assert_eq!(merged, json(&project.place, "hunt --merge raftcheck-runs", 1));
     let kept = merged["findings"][0]["file"].as_str().unwrap();
     for file in ["junit.xml", RESULT, kept] {
-        let text = project.read(file);
+        // Some fixed sentences are stored in both languages, whichever was asked for.
+        let text = String::from_iter(project.read(file).lines().filter(|line| !line.contains("zh\": ")));
         assert!(!text.contains(|character| ('一'..='龥').contains(&character)), "{file}: {text}");
     }
     project.typed(&format!("run {kept}")).exits(1).prints("still failing");

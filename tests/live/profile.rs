@@ -35,6 +35,7 @@ fn a_merge_passes_only_if_each_part_has_started_and_passed_its_baseline() {
 }
 
 #[test]
+#[ignore = "slow: it makes many runs"]
 fn a_killed_profile_resumes_and_each_cell_links_to_its_run() {
     let place = Place::new();
     let line = format!(

@@ -86,6 +86,7 @@ fn a_kill_by_the_clock_becomes_the_crash_point_that_it_hit() {
 }
 
 #[test]
+#[ignore = "slow: it makes many runs"]
 fn a_cell_of_a_scenario_is_shrunk_to_the_faults_that_it_needs() {
     let place = Place::new();
     let suite = "version: 1

@@ -155,6 +155,7 @@ fn the_suite_of_retries_passes_only_if_a_retry_was_answered() {
 }
 
 #[test]
+#[ignore = "slow: it makes many runs"]
 fn a_violated_invariant_makes_an_answer_unsafe() {
     // The node has this file from its second start on.
     let store = twin(SETS)

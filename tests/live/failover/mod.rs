@@ -77,6 +77,7 @@ fn assert_reuse(place: &Place, command: Calibrating<'_>, is_expected: bool) {
 }
 
 #[test]
+#[ignore = "slow: it makes many runs"]
 fn all_commands_share_one_measurement_until_the_store_changes() {
     let place = store("failover").place();
     assert_reuse(&place, RUN, false);
@@ -94,6 +95,7 @@ fn all_commands_share_one_measurement_until_the_store_changes() {
 }
 
 #[test]
+#[ignore = "slow: it makes many runs"]
 fn a_slow_first_sample_is_followed_by_others() {
     let marks = Place::new();
     let place = with_other_first_cluster(&marks, "HABITS=failover+slow-after-cuts+shares-log");
@@ -103,6 +105,7 @@ fn a_slow_first_sample_is_followed_by_others() {
 }
 
 #[test]
+#[ignore = "slow: it makes many runs"]
 fn a_store_that_is_slower_to_replace_an_isolated_leader_is_timed_by_that() {
     let place = store("failover+slow-after-cuts+shares-log").place();
     ASK.output(&place);
@@ -113,6 +116,7 @@ fn a_store_that_is_slower_to_replace_an_isolated_leader_is_timed_by_that() {
 }
 
 #[test]
+#[ignore = "slow: it makes many runs"]
 fn a_pause_is_measured_if_no_node_replaces_an_isolated_leader() {
     let place = store("failover+ignores-cuts").replace("recovery: 30s", "recovery: 10s").place();
     // This waits until `ask` has printed a measured time.

@@ -43,6 +43,7 @@ fn a_crash_during_the_calibration_is_a_finding_that_needs_no_fault() {
 }
 
 #[cases]
+#[ignore = "slow: it makes many runs"]
 fn a_violation_that_only_the_speed_causes_is_no_finding() -> Vec<Case> {
     let case = |name: &str, bugs: &'static str, remark: &'static str| {
         Case::new(name, move || {

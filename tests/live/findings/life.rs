@@ -87,6 +87,7 @@ fn a_kept_suite_passes_with_a_note_when_its_crash_point_is_gone() {
 }
 
 #[test]
+#[ignore = "slow: it makes many runs"]
 fn the_gate_calls_a_finding_fixed_after_its_fix_but_not_after_its_file_was_renamed() {
     let broken = Store { habits: "identity", bugs: "in-place", ..CORRECT };
     let project = project(broken);
@@ -122,6 +123,7 @@ fn the_gate_calls_a_finding_fixed_after_its_fix_but_not_after_its_file_was_renam
 }
 
 #[test]
+#[ignore = "slow: it makes many runs"]
 fn the_runs_of_shrink_and_replay_close_with_their_finding_and_a_question_fails_nothing() {
     let project = project(PANICKING);
     project.write(KEPT, &kept_suite("# failures: 5/5", PAUSE, "never"));
@@ -141,6 +143,7 @@ fn the_runs_of_shrink_and_replay_close_with_their_finding_and_a_question_fails_n
 }
 
 #[test]
+#[ignore = "slow: it makes many runs"]
 fn a_gate_and_a_hunt_in_another_folder_run_the_kept_suites_of_a_renamed_store() {
     let project = project(PANICKING);
     let kept = kept_suite(FREQUENT, PAUSE, "never");

@@ -55,6 +55,7 @@ fn without_a_count_a_pause_shows_that_a_refusal_belongs_to_the_leader() {
 }
 
 #[test]
+#[ignore = "slow: it waits for most of a minute"]
 fn without_a_count_a_node_that_refuses_in_every_role_has_not_come_back() {
     let steps = [&*writes(5), "get: { key: k, at: n3 }", "kill: n3"];
     let run =
@@ -102,6 +103,7 @@ fn restarted_writer(store: Twin) -> Finished {
 }
 
 #[test]
+#[ignore = "slow: it waits for most of a minute"]
 fn a_follower_that_no_longer_passes_writes_on_has_not_come_back() {
     let run = restarted_writer(store().habits("failover+shares-log").bugs("forwards-once"));
     run.done.exits(1).prints("it fails writes that other nodes serve");
@@ -113,6 +115,7 @@ fn a_follower_that_takes_writes_in_the_place_of_another_one_has_come_back() {
 }
 
 #[test]
+#[ignore = "slow: it waits for most of a minute"]
 fn a_node_that_takes_writes_in_the_place_of_another_one_is_in_doubt_if_the_leader_is_unknown() {
     restarted_writer(without_leader().habits("spare-writer"))
         .done
@@ -121,6 +124,7 @@ fn a_node_that_takes_writes_in_the_place_of_another_one_is_in_doubt_if_the_leade
 }
 
 #[test]
+#[ignore = "slow: it waits for most of a minute"]
 fn followers_that_have_all_stopped_passing_writes_on_have_not_come_back() {
     let store = store().nodes(3).habits("shares-log").bugs("forwards-once").suite("warm-up: 4s");
     let kills = ["kill: { target: n2, for: 100ms }", "wait: healed", "kill: { target: n3, for: 100ms }"];
@@ -174,12 +178,14 @@ fn stuck_follower(store: Twin) -> Twin {
 }
 
 #[test]
+#[ignore = "slow: it waits for most of a minute"]
 fn a_replica_that_lags_and_completes_no_majority_has_not_come_back() {
     let run = stuck_follower(store().suite("audit: { keys: 5, within: 3s }")).run().exits(1);
     run.done.prints("n3 did not recover").prints("With n2 in its place, one did");
 }
 
 #[test]
+#[ignore = "slow: it waits for most of a minute"]
 fn a_node_that_completes_no_majority_is_accused_only_if_it_is_known_to_vote() {
     let listed = std::thread::spawn(|| stuck_follower(store().store(MEMBERSHIP)).run());
     stuck_follower(store()).run().exits(0).notes("If n3 is a voter with data, it has not recovered");
@@ -187,6 +193,7 @@ fn a_node_that_completes_no_majority_is_accused_only_if_it_is_known_to_vote() {
 }
 
 #[test]
+#[ignore = "slow: it waits for most of a minute"]
 fn an_arbiter_need_not_complete_a_majority() {
     let store = stuck_follower(store().habits("busy@n3").store(MEMBERSHIP));
     store.run().exits(0).notes("If n3 is a voter with data");

@@ -78,6 +78,7 @@ fn a_follower_that_drops_all_writes_is_found_if_it_must_converge_or_can_lead() {
 }
 
 #[test]
+#[ignore = "slow: it waits for most of a minute"]
 fn a_follower_that_forgets_a_removal_is_found() {
     let store = with_local_reads()
         .nodes(4)

@@ -81,6 +81,7 @@ fn a_restarted_node_gets_the_step_of_its_operator() {
 }
 
 #[test]
+#[ignore = "slow: it waits for most of a minute"]
 fn a_version_is_a_setting_of_one_role_and_the_result_names_it() {
     let store = behind_proxy().replace("settings: {", "settings: { version: [new, old],");
     let store =

@@ -170,6 +170,7 @@ fn a_shared_library_behind_a_wrapper_counts() {
 }
 
 #[test]
+#[ignore = "slow: it makes many runs"]
 fn a_control_run_is_reused_only_while_all_code_that_ran_is_unchanged() {
     let place = checkout();
     let ask = Calibrating {

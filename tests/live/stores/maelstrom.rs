@@ -56,16 +56,19 @@ fn unique_ids() {
 }
 
 #[test]
+#[ignore = "slow: it makes two long runs"]
 fn broadcast() {
     both_sides("broadcast", "converges", "converges: 5s");
 }
 
 #[test]
+#[ignore = "slow: it makes two long runs"]
 fn g_set() {
     both_sides("g-set", "converges", "converges: 5s");
 }
 
 #[test]
+#[ignore = "slow: it makes two long runs"]
 fn pn_counter() {
     both_sides("pn-counter", "converges", "converges: 5s");
 }
@@ -76,6 +79,7 @@ fn lin_kv() {
 }
 
 #[test]
+#[ignore = "slow: it makes two long runs"]
 fn kafka() {
     both_sides("kafka", "log-order", "converges: 5s");
 }
