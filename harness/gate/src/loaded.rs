@@ -34,9 +34,9 @@ pub struct LoadedSuite {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GatePart {
     Named,
-    /// It is a cell of a file of rules.
+    /// A cell of a file of rules.
     Rule,
-    /// The gate has added it. If it tests too little, that is a gap and no failure.
+    /// A suite that the gate has added. If it tests too little, that is a gap and no failure.
     Optional,
 }
 
@@ -102,7 +102,7 @@ impl LoadedSuite {
         })
     }
 
-    /// The same suite for the measured store. Its title stays.
+    /// Fits the suite again for the measured store, and keeps its title.
     pub(crate) fn fitted_to(&self, measured: Measured) -> Result<Self, FitError> {
         let Some(mut origin) = self.origin() else { return Ok(self.clone()) };
         origin.target.measured = measured;

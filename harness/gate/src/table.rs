@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use judge::{Item, Omission};
+use nemesis::traits::FaultClass;
 use stores::facts::Keeps;
 use stores::system::StoreFacts;
 use suite::{FitError, NotTested, Options, Problems, Registry, Source, Target};
@@ -15,6 +16,7 @@ pub(crate) const PARTITION: Row =
 pub(crate) const POWER_FAILURES: Row =
     optional("disk", include_str!("../../../suites/disk.yaml"), Workloads::Usual);
 const UPGRADES: Row = Row {
+    class: Some(FaultClass::UPGRADE),
     duration_ns: None,
     nodes: None,
     ..optional(
@@ -52,16 +54,18 @@ pub(crate) struct Row {
     /// The size of the cluster, unless the store file or the command line states one.
     nodes: Option<u16>,
     nodes_min: u16,
+    /// The class of faults that only this row injects. A gap then has the name of that class.
+    class: Option<FaultClass>,
     part: GatePart,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Workloads {
-    /// That of the suite, or of `--workload`.
+    /// The workload of the suite, or of `--workload`.
     Usual,
-    /// The first of these that has a call with a request id.
+    /// The first of these workloads that has a call with a request id.
     FirstWithIds(&'static [&'static str]),
-    /// Each one that calls a function of the store which no required part calls. Only the first cell of the suite runs.
+    /// Each workload that calls a function of the store which no required part calls. Only the first cell of the suite runs.
     Further,
 }
 
@@ -73,11 +77,12 @@ const fn required(suite: &'static str, text: &'static str) -> Row {
         duration_ns: None,
         nodes: None,
         nodes_min: 1,
+        class: None,
         part: GatePart::Named,
     }
 }
 
-/// Such a part is half as long as a required one, and has the smallest cluster that tolerates a fault.
+/// An optional part is half as long as a required one, and has the smallest cluster that tolerates a fault.
 const fn optional(suite: &'static str, text: &'static str, workloads: Workloads) -> Row {
     Row {
         workloads,
@@ -136,7 +141,7 @@ impl Agenda {
             let origin = row.origin(None, subject);
             let is_too_small = size.is_some_and(|size| size < row.nodes_min);
             let file = match suite::fit_all(&origin.source, &origin.target, subject.registry) {
-                Ok(file) => Some(file).filter(|_| !is_too_small),
+                Ok(file) => (!is_too_small).then_some(file),
                 Err(problems) => {
                     mistake = mistake.or(Some(problems));
                     None
@@ -179,7 +184,10 @@ impl Agenda {
     }
 
     fn leave_out(&mut self, row: &Row, reason: NotTested) {
-        self.left_out.push(Omission { item: Item::Suite(row.suite.to_owned()), reason });
+        let item = row
+            .class
+            .map_or_else(|| Item::Suite(row.suite.to_owned()), |class| Item::FaultClass(class.id.to_owned()));
+        self.left_out.push(Omission { item, reason });
     }
 
     /// Adds the rows for further workloads with this one, if the first of them calls a function that is not `called` yet.

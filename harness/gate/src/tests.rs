@@ -208,8 +208,8 @@ fn each_part_of_the_gate_runs_by_its_row_or_is_left_out_with_a_reason() {
 
     let agenda = gate(&format!("{STORE}keeps: nothing\nnodes: 1"), Options::default());
     assert_eq!(
-        Vec::from_iter(agenda.left_out.iter().filter_map(|part| part.item.suite())),
-        ["partition", "kill", "disk", "rolling-upgrade"]
+        Vec::from_iter(agenda.left_out.iter().map(|part| part.item.to_string())),
+        ["suite partition", "suite kill", "suite disk", "an upgrade"]
     );
 }
 

@@ -146,7 +146,11 @@ impl NotTested {
             Self::MissingKeys { keys } => format!("add `{}` to the store file", keys.join("` and `")),
             Self::NoOldVersion => "name the old version under `upgrade` in the store file".to_owned(),
             Self::NotReached { what } => format!("the run never reached {what}"),
-            _ => self.stated_why().map_or_else(|| self.brief(Language::En), str::to_owned),
+            Self::ClusterSize { needs } => {
+                format!("it needs a replica group of {}", size(*needs, Language::En))
+            }
+            Self::KeepsNothing => "it can kill a node, and the store file says `keeps: nothing`".to_owned(),
+            _ => self.stated_why().unwrap_or_default().to_owned(),
         }
     }
 

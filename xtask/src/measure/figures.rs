@@ -16,7 +16,7 @@ const FILE: &str = "docs/evidence/figures.json";
 #[serde(deny_unknown_fields)]
 pub(super) struct Figure {
     pub(super) id: String,
-    /// Its row in the table of scores.
+    /// The row of the figure in the table of scores.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) score: Option<Score>,
     /// What ran, as a phrase.

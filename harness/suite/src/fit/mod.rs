@@ -219,7 +219,7 @@ impl Fitter<'_> {
 
     /// Completes a cell that the reader has accepted.
     fn finish(&self, suite: Suite, resolved: Resolved, draft: &Draft) -> Result<Fitted, FitError> {
-        let Resolved { failover_ns, mut needs, left_out, root } = resolved;
+        let Resolved { failover_ns, needs, left_out, root } = resolved;
         let dialect = self.dialect();
         let (mut suite, text) = self.with_text(suite, root.as_ref())?;
         if let Some(folder) = suite.start_files() {
@@ -229,58 +229,62 @@ impl Fitter<'_> {
         self.target.options.apply(&mut suite);
         dialect.add_margins(&mut suite, failover_ns);
 
-        let mut notes = draft.notes.clone();
-        let mut remarks = Vec::new();
-        if !dialect.is_for_any_store {
-            remarks.extend(left_out.iter().map(|step| step.sentence(self.source)));
-        }
+        let told = left_out.iter().filter(|_| !dialect.is_for_any_store);
+        let (notes, remarks) = (draft.notes.clone(), told.map(|step| step.sentence(self.source)).collect());
         suite.stretch &=
             self.target.may_stretch && (self.target.store.is_some() || suite.system.facts().has_store_file);
-        if suite.stretch || needs.failover {
-            let facts = suite.system.facts();
-            if suite.stretch {
-                remarks.extend(stretch::fit(
-                    &mut suite,
-                    self.target.measured.failover_ns.or(facts.failover_ns),
-                    self.target,
-                ));
-            }
-            if !dialect.is_for_any_store
-                && (needs.failover || suite.faults.is_some())
-                && hides_failover(&suite, &facts)
-            {
-                notes.push(NO_LEADER.to_owned());
-            }
-            let is_measurable =
-                suite.must_change_leader() || (needs.failover && shows_failover(&suite, &facts));
-            needs.failover = is_measurable && facts.failover_ns.is_none();
-        }
-        let needs = if dialect.needs_everything { Needs::ALL } else { needs };
         let mut fitted = Fitted { suite, text, failover_ns, needs, situation: None, notes, remarks };
+        if fitted.suite.stretch || needs.failover {
+            self.follow_failover(&mut fitted);
+        }
+        if dialect.needs_everything {
+            fitted.needs = Needs::ALL;
+        }
         if let Some(situation) = &draft.situation {
             self.place_in_situation(&mut fitted, situation)?;
         }
         Ok(fitted)
     }
 
+    /// For a suite whose times depend on the failover: stretches its faults, and says whether a measurement could tell more.
+    fn follow_failover(&self, Fitted { suite, needs, notes, remarks, .. }: &mut Fitted) {
+        let store = suite.system.facts();
+        if suite.stretch {
+            remarks.extend(stretch::fit(
+                suite,
+                self.target.measured.failover_ns.or(store.failover_ns),
+                self.target,
+            ));
+        }
+        let has_times = needs.failover || suite.faults.is_some();
+        if has_times && !self.dialect().is_for_any_store && hides_failover(suite, &store) {
+            notes.push(NO_LEADER.to_owned());
+        }
+        let is_measurable = suite.must_change_leader() || (needs.failover && shows_failover(suite, &store));
+        needs.failover = is_measurable && store.failover_ns.is_none();
+    }
+
     /// The text of a run, and the suite whose steps have their line numbers. `root` is the tree of the cell if it has changed.
     fn with_text(&self, mut suite: Suite, root: Option<&YamlNode>) -> Result<(Suite, Arc<str>), FitError> {
         let written = &self.source.text;
-        let printed = |root| Arc::<str>::from(print::text(root, suite.cell.as_deref()));
+        let printed = |root| print::text(root, suite.cell.as_deref());
         let text = match (self.dialect().text, root) {
             (RunText::Written, _) | (_, None) => Arc::clone(written),
-            (RunText::Fitted, Some(root)) => printed(root),
+            (RunText::Fitted, Some(root)) => {
+                // The header of a kept suite names its finding.
+                let header = written.split_inclusive('\n').take_while(|line| line.starts_with('#'));
+                (String::from_iter(header) + &printed(root)).into()
+            }
             (RunText::FittedWithItsLines, Some(root)) => {
                 let text = printed(root);
                 let mut out = Diagnostics::default();
                 let read = tree::parse(&text, &mut out).and_then(|root| {
                     decode::file(&root, &self.target.sets, self.registry, &mut out, &mut |_, _| {})?.1.pop()
                 });
-                let problems =
-                    || crate::problems(out, &self.source.file, text.to_string(), &self.target.sets);
+                let problems = || crate::problems(out, &self.source.file, text.clone(), &self.target.sets);
                 let mut suite = read.ok_or_else(problems).map_err(FitError::Invalid)?;
                 number_lines(&mut suite, &text);
-                return Ok((suite, text));
+                return Ok((suite, text.into()));
             }
         };
         number_lines(&mut suite, written);

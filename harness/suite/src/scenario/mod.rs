@@ -6,7 +6,6 @@
 mod outline;
 
 use std::collections::BTreeMap;
-use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
@@ -159,17 +158,4 @@ pub enum ClusterSize {
 /// Whether a file is a portable scenario.
 pub fn is_scenario(bytes: &[u8]) -> bool {
     crate::has_any_key(bytes, &[SECTION])
-}
-
-impl fmt::Display for ClusterSize {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            ClusterSize::Any => "any number of nodes",
-            ClusterSize::TwoOrMore => "at least two nodes",
-            ClusterSize::ThreeOrMore => "at least three nodes",
-            ClusterSize::FiveOrMore => "at least five nodes",
-            ClusterSize::Even => "an even number of nodes",
-            ClusterSize::Single => "a single node",
-        })
-    }
 }

@@ -133,7 +133,7 @@ keys! {
 keys! {
     fn report_keys;
 
-    /// The same in a few words, for a table.
+    /// The sentence in a few words, for a table.
     const IN_BRIEF: Key<Parsed<Bilingual>> = key("brief", LANGUAGES);
 }
 

@@ -270,12 +270,13 @@ fn the_text_of_a_fitted_cell_is_a_suite_of_its_own() {
         "steps: [{ wait: '${{ n }} failovers' }, { kill: n1, unless: keeps }, { heal: all }]\n\
          matrix: [{ cell: short, values: { n: 1 }, expect: safe }, { cell: long, values: { n: 3 }, expect: safe }]\n",
     );
-    let source = Source::read("x.yaml", text.as_bytes()).unwrap();
+    let source = Source::read("x.yaml", format!("# About it.\n{text}").as_bytes()).unwrap();
     let long = crate::fit(&source, Some("long"), &after_failover(Some(2 * SECOND)), &registry()).unwrap();
     let again =
         crate::fit(&Source::read("", long.text.as_bytes()).unwrap(), None, &Target::default(), &registry())
             .unwrap();
     assert_eq!((again.suite.title(), texts(&again)), ("x/long".to_owned(), vec!["wait: 6s", "heal: all"]));
+    assert!(long.text.starts_with("# About it.\n"), "{}", long.text);
     assert_eq!((texts(&long), &again.text), (texts(&again), &long.text));
 }
 

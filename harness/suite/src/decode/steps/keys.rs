@@ -34,9 +34,9 @@ keys! {
 keys! {
     fn procedure_keys;
 
-    /// Its arguments.
+    /// The arguments of the procedure.
     pub(super) const TAKES: Key<Custom> = key("takes", Custom(|| some(text())));
-    /// What it does.
+    /// What the procedure does.
     pub(super) const BODY: Key<Custom> = STEPS.required("steps: [{ campaign: node }]");
 }
 
