@@ -51,7 +51,7 @@ keys! {
 }
 
 /// Sections that a cell can have in place of the suite's.
-const SECTIONS: [&str; 14] = [
+const SECTIONS: [&str; 15] = [
     WORKLOAD.name,
     WARM_UP.name,
     DURATION.name,
@@ -66,6 +66,7 @@ const SECTIONS: [&str; 14] = [
     THRESHOLDS.name,
     ATTEMPTS.name,
     RULE.name,
+    crate::AUDIT,
 ];
 
 /// The keys of a cell, from the sections of a suite.

@@ -163,7 +163,7 @@ struct Draft {
 struct Resolved {
     failover_ns: u64,
     needs: Needs,
-    left_out: Vec<steps::LeftOut>,
+    left_out: Vec<steps::DroppedStep>,
     /// The tree of the cell, if it differs from what was written.
     root: Option<YamlNode>,
 }

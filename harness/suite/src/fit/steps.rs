@@ -51,18 +51,18 @@ pub(super) struct Selection<'a> {
 
 #[derive(Default)]
 pub(super) struct Selected {
-    pub(super) left_out: Vec<LeftOut>,
+    pub(super) left_out: Vec<DroppedStep>,
     /// The measurements on which the conditions depend.
     pub(super) needs: Needs,
 }
 
 /// A step that is not for this store.
-pub(super) struct LeftOut {
+pub(super) struct DroppedStep {
     place: SourceSpan,
     why: String,
 }
 
-impl LeftOut {
+impl DroppedStep {
     pub(super) fn sentence(&self, source: &Source) -> String {
         let line = source.text.bytes().take(self.place.range.start).filter(|byte| *byte == b'\n').count() + 1;
         format!("{}:{line}: this step is left out, because {}", source.file, self.why)
@@ -177,7 +177,7 @@ impl<'a> Pass<'a> {
             } else {
                 self.selected
                     .left_out
-                    .push(LeftOut { place: step.place, why: "the store cannot take it".to_owned() });
+                    .push(DroppedStep { place: step.place, why: "the store cannot take it".to_owned() });
             }
         }
         self.has_dropped |= steps.len() < count;
@@ -208,7 +208,7 @@ impl<'a> Pass<'a> {
             return Some((step, optional, fits));
         }
         self.selected.left_out.truncate(sentences);
-        self.selected.left_out.extend(unmet.map(|why| LeftOut { place: step.place, why }));
+        self.selected.left_out.extend(unmet.map(|why| DroppedStep { place: step.place, why }));
         None
     }
 

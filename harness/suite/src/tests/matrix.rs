@@ -217,3 +217,11 @@ fn cells_choose_among_procedures() {
     assert!(problems.contains("no step calls the procedure `pause`"), "{problems}");
     assert!(!problems.contains("`back`"), "{problems}");
 }
+
+#[test]
+fn a_cell_can_have_an_audit_of_its_own() {
+    let text = "version: 1\nname: x\nsystem: { use: raftkv }\nworkload: { kind: register }\nduration: 5s\n\
+                matrix: [{ cell: plain, expect: safe }, { cell: audited, audit: {}, expect: safe }]\n";
+    let file = crate::read_file("x.yaml", text.as_bytes(), &[], &crate::registry()).unwrap();
+    assert_eq!(Vec::from_iter(file.suites.iter().map(|suite| suite.audit.is_some())), [false, true]);
+}
